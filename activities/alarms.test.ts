@@ -58,3 +58,13 @@ describe('how soon an alarm wakes the cluster workflow', () => {
     expect(wakeReasons).toHaveLength(before);
   });
 });
+
+test('the signal tells which of its events is a new declaration', async () => {
+  const events = await new Promise((resolve) => {
+    const { raise } = createAlarms((_because, all) => resolve(all));
+    raise({ key: 'declaration', kind: 'declaration', because: 'any words' });
+    for (const name of ['a', 'b', 'c']) raise({ key: name, because: name });
+  });
+  const first = [{ kind: 'declaration', because: 'any words' }, { because: 'a' }, { because: 'b' }];
+  expect(events).toEqual({ first, more: 1 });
+});

@@ -1,3 +1,5 @@
+import type { WatchEvents } from './contracts/operations.ts';
+
 /** Alarms that are raised within this time are merged into one signal to the cluster's workflow. */
 const debounceMilliseconds = 30;
 
@@ -14,6 +16,7 @@ const stableRunMilliseconds = 10_000;
 export interface Alarm {
   /** Repeated alarms with the same key are delayed. */
   key: string;
+  kind?: 'declaration';
   because: string;
 }
 
@@ -33,24 +36,27 @@ export interface Alarms {
  * Collects alarms and wakes the cluster's workflow. The first four alarms with a given key wake the workflow at once. Further alarms with
  * that key are delayed more and more, so that a crash loop does not cause endless reconciliation.
  */
-export function createAlarms(wake: (because: string) => void, now: () => number = Date.now): Alarms {
+export function createAlarms(
+  wake: (because: string, events: WatchEvents) => void,
+  now: () => number = Date.now,
+): Alarms {
   const histories = new Map<string, AlarmHistory>();
   const startedAt = new Map<string, number>();
-  const pendingReasons = new Map<string, string>();
+  const pendingReasons = new Map<string, Omit<Alarm, 'key'>>();
   let timer: NodeJS.Timeout | undefined;
   let timerDueAt = Infinity;
 
   const fire = () => {
     timer = undefined;
     timerDueAt = Infinity;
-    const reasons = [...new Set(pendingReasons.values())];
+    const reasons = [...new Map([...pendingReasons.values()].map((one) => [one.because, one])).values()];
     pendingReasons.clear();
-    const suffix = reasons.length > 3 ? ` and ${reasons.length - 3} more` : '';
-    if (reasons.length > 0) wake(`${reasons.slice(0, 3).join('; ')}${suffix}`);
+    const events = { first: reasons.slice(0, 3), more: Math.max(0, reasons.length - 3) };
+    if (reasons.length > 0) wake(describeEvents(events), events);
   };
 
   return {
-    raise({ key, because }) {
+    raise({ key, ...reason }) {
       const previous = histories.get(key);
       const uptimeMs = now() - (startedAt.get(key) ?? now());
       startedAt.delete(key);
@@ -58,7 +64,7 @@ export function createAlarms(wake: (because: string) => void, now: () => number 
         previous === undefined || uptimeMs > stableRunMilliseconds || now() - previous.lastAt > forgetMilliseconds;
       const history = resetsBackoff ? { raised: 0, lastAt: now() } : previous;
       histories.set(key, { raised: history.raised + 1, lastAt: now() });
-      pendingReasons.set(key, because);
+      pendingReasons.set(key, reason);
       const fireAt = now() + delayAfter(history.raised);
       if (fireAt >= timerDueAt) return;
       clearTimeout(timer);
@@ -70,6 +76,10 @@ export function createAlarms(wake: (because: string) => void, now: () => number 
       startedAt.set(key, now());
     },
   };
+}
+
+export function describeEvents({ first, more }: WatchEvents): string {
+  return `${first.map(({ because }) => because).join('; ')}${more > 0 ? ` and ${more} more` : ''}`;
 }
 
 /** The first four alarms are not delayed, because a few restarts (manual, or caused by a reboot) are not a crash loop yet. */

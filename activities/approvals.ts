@@ -6,6 +6,7 @@ import {
   rotationKind,
   subjectText,
   type ApprovalFacts,
+  type HashedSubject,
   type PendingApproval,
 } from '../cluster/approval.ts';
 import { openRotations } from '../cluster/certificates/trust.ts';
@@ -41,7 +42,7 @@ export function approvalFacts(
     revision,
     ...(policy && { policy }),
     ...(ofCampaigns.length > 0 && { ofCampaigns: ofCampaigns.map(pendingApprovalOf) }),
-    fingerprintOf: (subject) => shortHashOf(subjectText(subject)),
+    fingerprintOf: (subject) => formerFingerprint(open, subject) ?? shortHashOf(subjectText(subject)),
     stateOf: (fingerprint) => {
       const answer = open.get(fingerprint)?.answer;
       if (answer === undefined) return { state: 'open' };
@@ -50,6 +51,17 @@ export function approvalFacts(
       return { state: 'rejected', by, ...(reason !== undefined && { reason }) };
     },
   };
+}
+
+/**
+ * Releases up to 0.2.0 hashed the sentence in `to` where `change` is hashed now. Their request for the same container and revision keeps
+ * its fingerprint, and with it its answer, until it expires.
+ */
+function formerFingerprint(valid: ReadonlyMap<string, ApprovalRecord>, subject: HashedSubject): string | undefined {
+  if (subject.change === undefined) return undefined;
+  return [...valid.values()].find(
+    ({ to, fingerprint }) => fingerprint === shortHashOf(subjectText({ ...subject, change: to })),
+  )?.fingerprint;
 }
 
 /** Returns a recorded approval request without its answer, for use in plans and reports. */

@@ -1,4 +1,6 @@
 import { decide } from '../cluster/decide/decide.ts';
+import { noteOnDeparted } from '../cluster/decide/departing.ts';
+import { describePause } from '../cluster/decide/leases.ts';
 import { viewCertificates, type CertificatesView } from '../cluster/certificates/view.ts';
 import { nodeNamed } from '../cluster/declaration/nodes.ts';
 import { CkeError } from '../cluster/errors.ts';
@@ -63,10 +65,14 @@ export function campaignActivities({ store, declarations, observe }: CampaignDep
       if (nodeNamed(declaration, old) !== undefined || nodeNamed(declaration, replacement) === undefined)
         throw replacementSupersededError({ old, replacement });
       const observation = await observeCluster(observe, declaration);
-      const { steps, waits, blockers, pending = [], notes = [] } = decide({ declaration, observation, setAside: [] });
+      const facts = { declaration, observation, setAside: [] };
+      const { steps, waits, blockers, pending = [] } = decide(facts);
       const remaining = steps.length + waits.length + blockers.length + pending.length;
-      if (remaining === 0)
-        return { state: 'done', because: notes.find((note) => note.startsWith(`${old} `)) ?? `${old} is gone` };
+      if (remaining === 0) {
+        const lease = observation.records.leases?.[old];
+        const note = noteOnDeparted(facts, old) ?? (lease && describePause(old, lease));
+        return { state: 'done', because: note ?? `${old} is gone` };
+      }
       const [because = `${steps.length} steps are left`] = [...blockers, ...pending, ...waits].map(
         (one) => one.because,
       );

@@ -62,7 +62,7 @@ export interface Deps {
   /** Called with each observation that an operation makes, to update the Temporal worker's metrics. */
   onObservation?: (observed: { declaration: Declaration; observation: Observation }) => void;
   /** Signals a cluster's entity workflow. */
-  wake: (cluster: string, because: string) => Promise<void>;
+  wake: WatchDeps['wake'];
   /** Makes this Temporal worker poll the cluster's own task queue, which holds the activities that observe the cluster. */
   pollClusterQueue: WatchDeps['pollClusterQueue'];
   /** Aborted when this Temporal worker shuts down. */

@@ -104,6 +104,28 @@ test.each([
     { by: 'alice' },
     { requestedBy: 'alice', because: `${crashed.because}; alice applied revision 4` },
   ],
+  [
+    'an apply among many events, as 0.2.0 has worded them',
+    { ...changed, because: `a died; b died; ${changed.because} and 2 more` },
+    { by: 'alice' },
+    { requestedBy: 'alice', because: 'a died; b died; alice applied revision 4 and 2 more' },
+  ],
+  [
+    'an apply, in any wording',
+    {
+      ...changed,
+      because: 'other words',
+      events: { first: [{ kind: 'declaration' as const, because: 'other words' }], more: 0 },
+    },
+    { by: 'alice' },
+    { requestedBy: 'alice', because: 'alice applied revision 4' },
+  ],
+  [
+    'a crash that reads like an apply',
+    { ...changed, events: { first: [{ because: changed.because }], more: 0 } },
+    { by: 'alice' },
+    changed,
+  ],
   ['a crash', crashed, { by: 'alice' }, crashed],
   ['a request', asked, { by: 'alice' }, asked],
   ['a revision that a CA rotation stored', changed, { by: 'bob', appliedBy: 'alice' }, changed],

@@ -14,8 +14,9 @@ import type { Plan } from '../cluster/plan.ts';
 import { countShares, isLargeCluster, nodesOfShare, needsFullObservation } from '../cluster/shares.ts';
 import { nodesOf } from '../cluster/steps/step.ts';
 import { viewCluster } from '../cluster/view.ts';
+import { describeEvents } from './alarms.ts';
 import { approvalFacts, obsoleteApprovals, pendingApprovalOf } from './approvals.ts';
-import type { Decision, OperationActivities, Round, ViewActivities } from './contracts/operations.ts';
+import type { Decision, OperationActivities, Round, ViewActivities, WatchEvents } from './contracts/operations.ts';
 import { declarationMissingError, type AcceptedDeclarations } from './declarations.ts';
 import { planIdentityOf } from './plan-identity.ts';
 import { acceptSavedPlan, previewAcceptance } from './planned-change.ts';
@@ -23,7 +24,6 @@ import { observeCluster, observeWorkerNodes } from './observe/observe-cluster.ts
 import type { ObserveDeps } from './observe/deps.ts';
 import { digestOfNode, type NodeQueryPolicy, type QuietNodeCache } from './observe/quiet-nodes.ts';
 import type { Store } from './store/store.ts';
-import { declarationChanged } from './store/watch.ts';
 
 interface OperationDeps {
   store: Pick<Store, 'epochs' | 'pauses' | 'history' | 'approvals' | 'declarations' | 'records'>;
@@ -103,6 +103,7 @@ export function operationActivities({ store, declarations, observe, quiet, seen 
 interface Cause {
   requestedBy: string;
   because: string;
+  events?: WatchEvents | undefined;
 }
 
 /**
@@ -114,12 +115,23 @@ async function causeOf(
   { cluster, revision }: { cluster: string; revision: number },
   started: Cause,
 ): Promise<Cause> {
-  if (started.requestedBy !== 'event' || !started.because.includes(declarationChanged)) return started;
+  const { first, more } = started.events ?? eventsInFormerReason(started.because);
+  if (started.requestedBy !== 'event' || !first.some(({ kind }) => kind === 'declaration')) return started;
   const stored = await store.declarations.get(cluster, revision);
   // Only a revision that a CA rotation stored has `appliedBy`. No person applied that revision, so the original cause is kept.
   if (stored === undefined || stored.appliedBy !== undefined) return started;
-  const applied = `${stored.by} applied revision ${revision}`;
-  return { requestedBy: stored.by, because: started.because.replace(declarationChanged, () => applied) };
+  const applied = { because: `${stored.by} applied revision ${revision}` };
+  const events = { first: first.map((event) => (event.kind === 'declaration' ? applied : event)), more };
+  return { requestedBy: stored.by, because: describeEvents(events) };
+}
+
+/** Releases up to 0.2.0 passed on only this sentence of the watch, e.g. `a died; the declaration changed; b died and 2 more`. */
+function eventsInFormerReason(reason: string): WatchEvents {
+  const [, listed = '', more = '0'] = /^(.*?)(?: and (\d+) more)?$/su.exec(reason) ?? [];
+  const first = listed
+    .split('; ')
+    .map((because) => ({ ...(because === 'the declaration changed' && { kind: 'declaration' as const }), because }));
+  return { first, more: Number(more) };
 }
 
 /**
@@ -165,8 +177,8 @@ interface ApprovalRequestInput {
 async function requestApprovals({ store, declaration, revision, round, plan }: ApprovalRequestInput): Promise<Plan> {
   const { pending } = plan;
   if (pending === undefined) return plan;
-  const { cluster, requestedBy = 'nobody', because = '' } = round;
-  const { requestedBy: by } = await causeOf(store, { cluster, revision }, { requestedBy, because });
+  const { cluster, requestedBy = 'nobody', because = '', events } = round;
+  const { requestedBy: by } = await causeOf(store, { cluster, revision }, { requestedBy, because, events });
   const { expire_after_hours: expireAfterHours } = declaration.approvals;
   const records = await store.approvals.request(cluster, pending, { by, expireAfterHours, epoch: round.epoch });
   return { ...plan, pending: pending.map((one, index) => ({ ...records.map(pendingApprovalOf)[index], ...one })) };
@@ -233,7 +245,7 @@ export function viewActivities({ store, declarations, observe }: ViewDeps): Pick
       const approvals = await approvalsOf(cluster, revision);
       const facts = { declaration, observation, setAside: [], approvals };
       const plan = decide(facts);
-      const identity = planIdentityOf({ plan, observation, revision, text });
+      const identity = planIdentityOf({ plan, declaration, observation, revision, text });
       const oldRuntimes = deprecatedRuntimes(facts);
       return {
         ...plan,

@@ -38,7 +38,7 @@ export async function acceptSavedPlan({
   observation,
 }: AcceptSavedPlanInput): Promise<void> {
   const { cluster, declaration: text, by } = saved;
-  requireUnchanged(saved, { revision, identity: planIdentityOf({ plan, observation, revision, text }) });
+  requireUnchanged(saved, { revision, identity: planIdentityOf({ plan, declaration, observation, revision, text }) });
   const { kubernetes_version: kubernetesVersion, defaults } = declaration;
   await store.declarations.put(cluster, text, { by, kubernetesVersion, defaults, expectedRevision: revision - 1 });
 }

@@ -2,7 +2,7 @@ import { Context } from '@temporalio/activity';
 import type { Declaration, NodeDeclaration } from '../cluster/declaration/declaration.ts';
 import { departedNodes } from '../cluster/declaration/enrolled.ts';
 import { isLargeCluster } from '../cluster/shares.ts';
-import type { WatchActivities, WatchStartKind } from './contracts/operations.ts';
+import type { WatchActivities, WatchEvents, WatchStartKind } from './contracts/operations.ts';
 import type { AcceptedDeclarations } from './declarations.ts';
 import { createAlarms, type Alarms } from './alarms.ts';
 import { followNode } from './follow-node.ts';
@@ -27,7 +27,7 @@ export interface WatchDeps {
   /** Aborts when this Temporal worker shuts down. The watch then ends without delaying the shutdown, and another worker takes over. */
   stopping: AbortSignal;
   /** Signals the cluster's long-running workflow. */
-  wake: (cluster: string, because: string) => Promise<void>;
+  wake: (cluster: string, because: string, events: WatchEvents) => Promise<void>;
 }
 
 /**
@@ -48,7 +48,7 @@ export function watchActivities({
     async watchCluster({ cluster, begun }) {
       const { cancellationSignal, info } = Context.current();
       const signal = AbortSignal.any([cancellationSignal, stopping]);
-      const alarms = createAlarms((because) => void wake(cluster, because).catch(() => undefined));
+      const alarms = createAlarms((because, events) => void wake(cluster, because, events).catch(() => undefined));
       const updateFollowedNodes = followNodes({
         nodes,
         quiet,
@@ -73,8 +73,8 @@ export function watchActivities({
       await store.watch({
         cluster,
         signal,
-        onChange: ({ because }) => {
-          alarms.raise({ key: because, because });
+        onChange: ({ what, because }) => {
+          alarms.raise({ key: what, ...(what === 'declaration' && { kind: what }), because });
           void refresh();
         },
       });

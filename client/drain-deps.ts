@@ -10,7 +10,7 @@ import type { ClusterRecords } from '../cluster/observation.ts';
 import type { ClusterView, NodeView } from '../cluster/view.ts';
 import { notifyEntity } from './commands/pause.ts';
 import { requireDeclaredNode } from './declared-node.ts';
-import { drainLeaseReason, type DrainDeps } from './drained-node.ts';
+import { drainLease, isDrainLease, type DrainDeps } from './drained-node.ts';
 import { waitForStepsBeforePause } from './earlier-steps.ts';
 import { askView } from './ask-worker.ts';
 import { operatorName } from './operator.ts';
@@ -33,8 +33,8 @@ export function createDrainDeps(session: Session, declaration: Declaration): Omi
   const currentEpoch = () => epochs.current(cluster);
   return {
     async pauseNode(node) {
-      const lease = await leases.grant(cluster, node, { holder: operatorName(session), because: drainLeaseReason });
-      if (lease.because !== drainLeaseReason) throw alreadyPausedError(node, lease.because);
+      const lease = await leases.grant(cluster, node, { holder: operatorName(session), ...drainLease });
+      if (!isDrainLease(lease)) throw alreadyPausedError(node, lease.because);
       await waitForStepsBeforePause(() => session.temporal(), cluster);
     },
     async resumeNode(node) {

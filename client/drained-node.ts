@@ -2,9 +2,16 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { isOldRuntime } from '../cluster/node-needs/old-runtimes.ts';
 import { podsLeft } from '../cluster/drain.ts';
 import { CkeError } from '../cluster/errors.ts';
+import type { NodeLease } from '../cluster/observation.ts';
 
-/** The reason with which a node is paused while its container runtime is changed. */
-export const drainLeaseReason = 'a new container runtime';
+/** The lease with which a node is paused while its container runtime is changed. */
+export const drainLease = { kind: 'runtime-change', because: 'a new container runtime' } as const;
+
+/** Release 0.2.0 stored no `kind`. This reason is all that marks its leases. */
+const reasonOfFormerDrainLeases = 'a new container runtime';
+
+export const isDrainLease = (lease: NodeLease | undefined): boolean =>
+  lease?.kind === drainLease.kind || lease?.because === reasonOfFormerDrainLeases;
 
 /** A pod that may not be evicted yet, and why. */
 interface EvictionRefusal {

@@ -11,6 +11,7 @@ const schema: z.ZodType<SavedPlan> = z.object({
   revision: z.int().positive(),
   declaration: z.string(),
   identity: z.object({
+    format: z.int().exactOptional(),
     text: z.string(),
     steps: z.array(z.object({ title: z.string(), fingerprint: z.string() })),
     observed: z.record(z.string(), z.string()),

@@ -2,7 +2,10 @@ import { canonicalJson } from './canonical.ts';
 import type { ApprovalReason, ApprovalPolicy } from './declaration/maintenance.ts';
 import type { Step } from './steps/step.ts';
 
-/** What an approval covers: one change of one target under one revision of the declaration (D-17). */
+/**
+ * What an approval covers: one change of one target under one revision of the declaration (D-17).
+ * The fields are hashed, so their values are identifiers: if one is spelled differently, the approval has to be given again.
+ */
 export interface ApprovalSubject {
   /** Kind of the step. */
   kind: string;
@@ -14,9 +17,15 @@ export interface ApprovalSubject {
   revision: number;
 }
 
+/** The input of a fingerprint. */
+export interface HashedSubject extends ApprovalSubject {
+  /** If `to` is a sentence for people: the data that is hashed in its place. */
+  change?: string;
+}
+
 /** A step that waits for approval. The other steps run in the meantime. */
 export interface PendingApproval extends ApprovalSubject {
-  /** Hash of the `ApprovalSubject` fields, including `revision`, and of nothing else. */
+  /** Hash of the `HashedSubject` fields, including `revision`, and of nothing else. */
   fingerprint: string;
   risk: ApprovalReason;
   because: string;
@@ -44,7 +53,7 @@ export interface ApprovalFacts {
    * begins.
    */
   ofCampaigns?: PendingApproval[];
-  fingerprintOf: (subject: ApprovalSubject) => string;
+  fingerprintOf: (subject: HashedSubject) => string;
   stateOf: (fingerprint: string) => ApprovalState;
 }
 
@@ -65,8 +74,8 @@ export const rotationKind = 'rotate-ca';
 export const keyChangeWithoutNodeKind = 'change-encryption-key-without';
 
 /** The text that is hashed to get a fingerprint. */
-export function subjectText({ kind, target, from, to, revision }: ApprovalSubject): string {
-  return canonicalJson({ kind, target, from, to, revision });
+export function subjectText({ kind, target, from, to, change, revision }: HashedSubject): string {
+  return canonicalJson({ kind, target, from, to: change ?? to, revision });
 }
 
 /** Describes the subject in one line, such as `upgrade: etcd, v3.6.15 → v3.6.16`. */

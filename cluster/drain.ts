@@ -7,7 +7,7 @@ export function describeDrain({ since, refused }: DrainRecord): string {
   return [`since ${since}`, [...pods, ...more].join('; ')].filter((part) => part !== '').join(': ');
 }
 
-/** Returns `1 pod is left` or `3 pods are left`. Keep the wording: it is hashed as part of a `drain-node` step's target. */
+/** Returns `1 pod is left` or `3 pods are left`. */
 export function podsLeft(pods: readonly string[]): string {
   return pods.length === 1 ? '1 pod is left' : `${pods.length} pods are left`;
 }

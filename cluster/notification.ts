@@ -1,7 +1,7 @@
 import { describeSubject } from './approval.ts';
 import type { Declaration } from './declaration/declaration.ts';
 import type { NotificationEvent, Webhook } from './declaration/maintenance.ts';
-import type { OperationReport } from './plan.ts';
+import type { FailedStep, OperationReport } from './plan.ts';
 
 /** A webhook notification, sent only once. Fields named `story` or `stories` elsewhere hold this type. */
 export interface Notification {
@@ -15,6 +15,12 @@ export interface Notification {
   title: string;
   /** The body: at most 20 reasons, each with its fix. */
   lines: string[];
+}
+
+/** A notification that may have been sent already. */
+interface Candidate extends Notification {
+  /** For some of the `keys`, the key under which releases up to 0.2.0 remembered the same problem. */
+  formerKeys?: Record<string, string>;
 }
 
 /** A webhook, and the events that it is notified of. */
@@ -31,7 +37,7 @@ export type SentNotificationKeys = Partial<Record<NotificationEvent, string[]>>;
 const maxBodyLines = 20;
 
 /** All notifications for an operation's report, including those that were already sent. Pure. */
-export function notificationsOf(cluster: string, report: OperationReport): Notification[] {
+export function notificationsOf(cluster: string, report: OperationReport): Candidate[] {
   const { outcome, blockers, failed, pending = [], expiring = [], revision } = report;
   const crashLoops = blockers.filter(({ code }) => code === 'CrashLoop');
   const otherBlockers = blockers.filter(({ code, gate }) => code !== 'CrashLoop' && gate !== 'step-failed');
@@ -54,7 +60,7 @@ export function notificationsOf(cluster: string, report: OperationReport): Notif
     buildNotification(
       'failed',
       `${cluster}: ${failed.length === 1 ? '1 step' : `${failed.length} steps`} failed`,
-      failed.map(({ step, code, message }) => ({ key: `${step.split(':')[0]} ${code}`, line: `${step}: ${message}` })),
+      failed.map(failureEntry),
     ),
     buildNotification(
       'certificate-expiry',
@@ -77,13 +83,16 @@ export function notificationsOf(cluster: string, report: OperationReport): Notif
  * problem, that is, if `sentKeys` has keys of another event. Pure.
  */
 export function unsentNotifications(
-  notifications: Notification[],
+  notifications: Candidate[],
   sentKeys: SentNotificationKeys,
 ): { news: Notification[]; told: SentNotificationKeys } {
   const hadProblem = Object.entries(sentKeys).some(([event, keys]) => event !== 'converged' && keys.length > 0);
-  const unsent = notifications.filter(({ event, keys }) =>
-    event === 'converged' ? hadProblem : keys.some((key) => !(sentKeys[event] ?? []).includes(key)),
-  );
+  const unsent = notifications.flatMap(({ formerKeys = {}, ...notification }) => {
+    const { event, keys } = notification;
+    const sent = sentKeys[event] ?? [];
+    const isNew = (key: string) => !sent.includes(key) && !sent.includes(formerKeys[key] ?? key);
+    return (event === 'converged' ? hadProblem : keys.some(isNew)) ? [notification] : [];
+  });
   return { news: unsent, told: Object.fromEntries(notifications.map(({ event, keys }) => [event, keys])) };
 }
 
@@ -92,15 +101,26 @@ function blockerEntry({ gate, node, component, because, fix }: OperationReport['
   return { key, line: fix === undefined ? because : `${because} — ${fix}` };
 }
 
+function failureEntry({ step, code, message, kind, component, nodes = [] }: FailedStep) {
+  const formerKey = `${step.split(':')[0]} ${code}`;
+  const line = `${step}: ${message}`;
+  if (kind === undefined) return { key: formerKey, line };
+  return { key: [kind, component, ...nodes, code].filter((part) => part !== undefined).join(' '), formerKey, line };
+}
+
 function buildNotification(
   event: NotificationEvent,
   title: string,
-  entries: { key: string; line: string }[],
-): Notification {
+  entries: { key: string; formerKey?: string; line: string }[],
+): Candidate {
+  const formerKeys = entries.flatMap(({ key, formerKey }) =>
+    formerKey === undefined ? [] : [[key, formerKey] as const],
+  );
   return {
     event,
     keys: [...new Set(entries.map(({ key }) => key))].sort(),
     title,
     lines: entries.slice(0, maxBodyLines).map(({ line }) => line),
+    ...(formerKeys.length > 0 && { formerKeys: Object.fromEntries(formerKeys) }),
   };
 }

@@ -37,6 +37,8 @@ export type NodeObservation = UnreachableNode | ObservedNode;
 export interface UnreachableNode {
   state: 'unreachable';
   code: ErrorCode;
+  /** Set if the node is not known to be down: it answers too slowly, or the bastion in front of it fails. */
+  kind?: 'slow' | 'bastion';
   /** Why the node is unreachable, as a sentence for the operator. */
   because: string;
   /** The fix that the error suggests. */
@@ -213,6 +215,8 @@ export type EnrolledNode = Pick<NodeDeclaration, 'address' | 'user' | 'control_p
 export interface NodeLease {
   /** Who paused the node. */
   holder: string;
+  /** Set if `nodes prepare --drain` has paused the node. */
+  kind?: 'runtime-change';
   because: string;
   /** RFC 3339. */
   at: string;

@@ -10,6 +10,11 @@ export interface Blocker {
   gate: string;
   code: ErrorCode;
   node?: string;
+  /**
+   * The nodes that the blocker is about: `node`, the nodes that cause it, and the first few of `others`. Absent in the reports of
+   * releases up to 0.2.0.
+   */
+  nodes?: string[];
   component?: Component;
   /** The sentence an operator reads, with the relevant numbers. */
   because: string;
@@ -76,14 +81,26 @@ export function resourceListText(keys: ResourceKey[]): string {
     : `${keys.length} resources, starting with ${describeResource(first)}`;
 }
 
+/** A step that failed, with the error's code and message. */
+export interface FailedStep {
+  /** The step's title. */
+  step: string;
+  code: string;
+  message: string;
+  /** `kind`, `component` and `nodes` are absent if the operation itself failed, and in the reports of releases up to 0.2.0. */
+  kind?: Step['kind'];
+  component?: Component;
+  /** The nodes that the step was to change, and the node that the error is about. */
+  nodes?: string[];
+}
+
 /** The report of an operation that has ended. The report is stored in the cluster's history. */
 export interface OperationReport {
   outcome: 'converged' | 'waiting' | 'blocked' | 'failed' | 'paused' | 'cancelled' | 'destroyed';
   rounds: number;
   /** Descriptions of the steps that were done, at most 100. */
   done: string[];
-  /** Steps that failed, with the error's message. */
-  failed: { step: string; code: string; message: string }[];
+  failed: FailedStep[];
   blockers: Blocker[];
   waits: Wait[];
   notes?: string[];

@@ -15,6 +15,8 @@ export interface PlanPreview extends Plan {
 
 /** The digests and fingerprints that show whether a saved plan is still current. */
 export interface PlanIdentity {
+  /** How the steps' fingerprints are computed. Absent in the plans of releases up to 0.2.0, which hashed the steps' reasons too. */
+  format?: number;
   /** Digest of the declaration's text. */
   text: string;
   /** The steps that would run before the cluster is observed again, and the steps that wait for approval. */
@@ -80,15 +82,21 @@ const maxShownChanges = 20;
 export function requireUnchanged(saved: SavedPlan, currentPlan: Pick<PlanPreview, 'revision' | 'identity'>): void {
   const changes = changedSince(saved, currentPlan);
   if (changes.length === 0) return;
+  if ((saved.identity.format ?? 1) < (currentPlan.identity.format ?? 1))
+    throw stalePlanError(
+      saved,
+      'nothing was changed: the plan was saved by an earlier release, and this release can’t compare its steps',
+    );
   const shown = changes.slice(0, maxShownChanges).map((line) => `    ${line}`);
   const more = changes.length > shown.length ? [`    … and ${changes.length - shown.length} more`] : [];
-  throw new CkeError({
+  const summary = 'nothing was changed: the cluster or its declaration has changed since the plan was saved';
+  throw stalePlanError(saved, [summary, ...shown, ...more].join('\n'));
+}
+
+function stalePlanError(saved: SavedPlan, message: string): CkeError {
+  return new CkeError({
     code: 'StalePlan',
-    message: [
-      'nothing was changed: the cluster or its declaration has changed since the plan was saved',
-      ...shown,
-      ...more,
-    ].join('\n'),
+    message,
     got: `a plan saved at ${saved.madeAt} for revision ${saved.revision}`,
     fix: 'save and read a new plan: cke-client plan FILE --out PLAN; then: cke-client apply --plan PLAN',
     remedy: 'never',

@@ -12,6 +12,14 @@ import type { OperationReport, Plan } from '../../cluster/plan.ts';
 import type { PlannedChange, PlanPreview } from '../../cluster/saved-plan.ts';
 import type { AnswerInput } from '../store/approvals.ts';
 
+/** The events for which the watch has woken the cluster's workflow. */
+export interface WatchEvents {
+  /** At most three. `kind` marks a new revision of the declaration. */
+  first: { kind?: 'declaration'; because: string }[];
+  /** The number of further events. */
+  more: number;
+}
+
 /** The input of one round of an operation. */
 export interface Round {
   cluster: string;
@@ -28,6 +36,8 @@ export interface Round {
   requestedBy?: string;
   /** Why the operation was started. Absent if an older release scheduled the round. */
   because?: string;
+  /** What `because` describes, if the watch has started the operation. Absent in the payloads of releases up to 0.2.0. */
+  events?: WatchEvents;
   /** Fingerprints of the approvals that were used up: their steps have run since the last round. */
   spent?: string[];
   /**
@@ -69,6 +79,7 @@ export interface OperationActivities {
     cluster: string;
     requestedBy: string;
     because: string;
+    events?: WatchEvents;
     report: OperationReport;
   }): Promise<void>;
 }

@@ -89,7 +89,14 @@ function unreachable({ name }: NodeDeclaration, error: unknown): NodeObservation
   // node is not gone.
   const isNodeDown = code === 'NodeUnreachable' && node === name && slow === undefined;
   const fixes = [fix, isNodeDown && `if ${name} is gone for good, take it out of the declaration`].filter(Boolean);
-  return { state: 'unreachable', code, because: message, ...(fixes.length > 0 && { fix: fixes.join('; ') }) };
+  const kind = code === 'NodeUnreachable' && !isNodeDown && (slow ? 'slow' : 'bastion');
+  return {
+    state: 'unreachable',
+    code,
+    ...(kind && { kind }),
+    because: message,
+    ...(fixes.length > 0 && { fix: fixes.join('; ') }),
+  };
 }
 
 /** Costs a request only on a node whose kubelet was started without the CNI programs. */

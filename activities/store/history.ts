@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { ErrorCode } from '../../cluster/errors.ts';
-import type { OperationReport } from '../../cluster/plan.ts';
+import type { FailedStep, OperationReport } from '../../cluster/plan.ts';
 import type { Component } from '../../cluster/components/component.ts';
 import { approvalRequestShape } from './approvals.ts';
 import type { StoreConnection } from './connection.ts';
@@ -33,10 +33,19 @@ const blockerSchema = z.object({
   gate: text,
   code,
   node: text.exactOptional(),
+  nodes: z.array(text).exactOptional(),
   component: componentSchema.exactOptional(),
   because: text,
   fix: text.exactOptional(),
   others: z.int().exactOptional(),
+});
+const failedSchema = z.object({
+  step: text,
+  code: text,
+  message: text,
+  kind: z.custom<NonNullable<FailedStep['kind']>>((value) => typeof value === 'string').exactOptional(),
+  component: componentSchema.exactOptional(),
+  nodes: z.array(text).exactOptional(),
 });
 const pendingSchema = z.object({
   ...approvalRequestShape,
@@ -47,7 +56,7 @@ const reportSchema: z.ZodType<OperationReport> = z.object({
   outcome: z.enum(['converged', 'waiting', 'blocked', 'failed', 'paused', 'cancelled', 'destroyed']),
   rounds: z.int(),
   done: z.array(text),
-  failed: z.array(z.object({ step: text, code: text, message: text })),
+  failed: z.array(failedSchema),
   blockers: z.array(blockerSchema),
   waits: z.array(z.object({ on: text, because: text, until: z.literal('approval').exactOptional() })),
   notes: z.array(text).exactOptional(),

@@ -12,21 +12,26 @@ export interface Leases {
    * Takes the lease of a node, by compare-and-swap. Succeeds if the same holder already has the lease.
    * @throws CkeError StoreConflict if somebody else holds the lease; the error names the holder
    */
-  grant(cluster: string, node: string, request: { holder: string; because: string }): Promise<NodeLease>;
+  grant(cluster: string, node: string, request: Omit<NodeLease, 'at'>): Promise<NodeLease>;
   /** Returns the lease that was deleted; undefined if there was none. */
   release(cluster: string, node: string): Promise<NodeLease | undefined>;
 }
 
-export const leaseSchema = z.object({ holder: z.string().min(1), because: z.string(), at: z.iso.datetime() });
+export const leaseSchema = z.object({
+  holder: z.string().min(1),
+  kind: z.literal('runtime-change').exactOptional(),
+  because: z.string(),
+  at: z.iso.datetime(),
+});
 
 export function storeLeases(connection: StoreConnection, now: () => Date): Leases {
   const get = async (cluster: string, node: string) =>
     (await readValue(connection, clusterKeys(cluster).lease(node), leaseSchema))?.value;
   return {
     get,
-    async grant(cluster, node, { holder, because }) {
+    async grant(cluster, node, { holder, kind, because }) {
       const key = clusterKeys(cluster).lease(node);
-      const value = JSON.stringify({ holder, because, at: now().toISOString() });
+      const value = JSON.stringify({ holder, kind, because, at: now().toISOString() });
       await connection.commit((client) => client.if(key, 'Create', '==', 0).then(client.put(key).value(value)));
       const existing = await get(cluster, node);
       if (existing?.holder === holder) return existing;

@@ -10,9 +10,6 @@ export interface IntentChange {
   because: string;
 }
 
-/** The reason that is reported for a new revision of the declaration. */
-export const declarationChanged = 'the declaration changed';
-
 export interface WatchIntentOptions {
   cluster: string;
   onChange: (change: IntentChange) => void;
@@ -30,7 +27,7 @@ export async function watchIntent(
 ): Promise<void> {
   const keys = clusterKeys(cluster);
   const changeByKey = new Map<string, IntentChange>([
-    [keys.latestDeclaration, { what: 'declaration', because: declarationChanged }],
+    [keys.latestDeclaration, { what: 'declaration', because: 'the declaration changed' }],
     [keys.pause, { what: 'pause', because: 'the pause changed' }],
     [keys.resourcesChanged, { what: 'resources', because: 'resources changed' }],
   ]);

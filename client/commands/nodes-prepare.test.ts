@@ -1,4 +1,4 @@
-import { drainLeaseReason } from '../drained-node.ts';
+import { drainLease } from '../drained-node.ts';
 import { afterEach, expect, test, vi } from 'vitest';
 import { declare } from '../../cluster/decide/testing/fleet.ts';
 import { accepted, document } from '../../cluster/declaration/testing/minimal.ts';
@@ -105,9 +105,16 @@ test('no node is drained for a cgroup driver that the accepted declaration contr
   for (const one of [given, declare()]) requireAppliedDriver({ given, accepted: one }, 'cp-1');
 });
 
-test('a node that an interrupted drain has left paused is not ready; one that a person has paused is', () => {
-  const nodes = ['a', 'b'].map((node) => ({ node, ran: [], state: 'ready' as const }));
-  const lease = (because: string) => ({ holder: 'alice', at: '', because });
-  const leases = { a: lease(drainLeaseReason), b: lease('a new disk') };
-  expect(withUnfinishedDrains(nodes, { leases }, 'prod').map(({ state }) => state)).toEqual(['lacking', 'ready']);
-});
+test.each([
+  ['this release', drainLease],
+  ['a release that words it differently', { ...drainLease, because: 'other words' }],
+  ['release 0.2.0', { because: 'a new container runtime' }],
+])(
+  'a node that an interrupted drain of %s has left paused is not ready; one that a person has paused is',
+  (_, left) => {
+    const nodes = ['a', 'b'].map((node) => ({ node, ran: [], state: 'ready' as const }));
+    const lease = (because: string) => ({ holder: 'alice', at: '', because });
+    const leases = { a: { ...lease(''), ...left }, b: lease('a new disk') };
+    expect(withUnfinishedDrains(nodes, { leases }, 'prod').map(({ state }) => state)).toEqual(['lacking', 'ready']);
+  },
+);

@@ -8,7 +8,7 @@ import { CkeError } from '../../cluster/errors.ts';
 import type { ClusterRecords } from '../../cluster/observation.ts';
 import { advice, shellWord } from '../../cluster/node-needs/unmet-requirement.ts';
 import { requireDeclaredNode } from '../declared-node.ts';
-import { drainLeaseReason, type DrainDeps } from '../drained-node.ts';
+import { isDrainLease, type DrainDeps } from '../drained-node.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
 import { hostKeyLines, pinnedHostKeys } from '../confirm-host-keys.ts';
 import { type FileOptions, throwMissingFile } from '../given-file.ts';
@@ -128,7 +128,7 @@ export function withUnfinishedDrains(
   cluster: string,
 ): PreparedNode[] {
   return nodes.map((one) => {
-    if (one.state !== 'ready' || leases[one.node]?.because !== drainLeaseReason) return one;
+    if (one.state !== 'ready' || !isDrainLease(leases[one.node])) return one;
     const cure = advice(`if that command has ended: cke-client resume --node ${one.node} --cluster ${cluster}`);
     return { ...one, state: 'lacking', lacks: [{ what: 'an earlier nodes prepare keeps it out of service', cure }] };
   });

@@ -1,6 +1,6 @@
 import { closestName } from '../../cluster/declaration/suggestion.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import type { Blocker } from '../../cluster/plan.ts';
+import type { Blocker, FailedStep } from '../../cluster/plan.ts';
 import { isHealthyAndUpToDate } from '../../cluster/health.ts';
 import type { ClusterView, ComponentView, NodeView } from '../../cluster/view.ts';
 import { chosenCluster } from '../cluster-name.ts';
@@ -21,7 +21,7 @@ export interface NodeExplanation {
   /** Set for a node that was removed from the declaration but has not been cleaned yet. */
   leaving?: true;
   etcd?: { id: string; role: string; sync: string; leader: string };
-  /** Blockers and failed steps of the last operation that name the node. */
+  /** Blockers and failed steps of the last operation that are about the node. */
   blockers: Blocker[];
   failed: { step: string; message: string }[];
 }
@@ -40,7 +40,7 @@ export async function explainNode(session: Session, name: string, options: WhyOp
 
 interface Report {
   blockers: Blocker[];
-  failed: { step: string; message: string }[];
+  failed: Pick<FailedStep, 'step' | 'message' | 'nodes'>[];
 }
 
 /**
@@ -52,18 +52,23 @@ export function explanationOf(name: string, view: ClusterView, report: Report | 
   const node = known.find((one) => one.name === name || one.address === name) ?? unknownNode(name, view);
   const isLeaving = view.leaving?.includes(node) ?? false;
   const member = view.etcd.state === 'observed' ? view.etcd.members.find((one) => one.node === node.name) : undefined;
-  const namePattern = new RegExp(`(^|[^\\w.-])${node.name.replaceAll('.', '\\.')}($|[^\\w-])`, 'u');
   return {
     node,
     ...(isLeaving && { leaving: true }),
     ...(member && { etcd: { id: member.id, role: member.role, sync: member.sync, leader: member.leader } }),
     blockers: (report?.blockers ?? []).filter(
-      (blocker) => blocker.node === node.name || namePattern.test(blocker.because) || probablyAffects(blocker, node),
+      (blocker) =>
+        blocker.node === node.name || isAbout(node, blocker.nodes, blocker.because) || probablyAffects(blocker, node),
     ),
     failed: (report?.failed ?? [])
-      .filter(({ step, message }) => namePattern.test(step) || namePattern.test(message))
+      .filter(({ nodes, step, message }) => isAbout(node, nodes, `${step} ${message}`))
       .map(({ step, message }) => ({ step, message })),
   };
+}
+
+/** An entry without `nodes`, as releases up to 0.2.0 have reported it, is about the nodes that its text names. */
+function isAbout({ name }: NodeView, nodes: string[] | undefined, text: string): boolean {
+  return nodes?.includes(name) ?? new RegExp(`(^|[^\\w.-])${name.replaceAll('.', '\\.')}($|[^\\w-])`, 'u').test(text);
 }
 
 /**

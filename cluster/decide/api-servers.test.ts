@@ -18,6 +18,7 @@ import {
   unsynced,
   type Change,
 } from './testing/situations.ts';
+import { runsVersion } from './testing/upgrades.ts';
 
 const controlPlanes = ['cp-1', 'cp-2', 'cp-3'];
 const kubernetesUnobservable: Change = (facts) => {
@@ -293,6 +294,7 @@ test.each([
   'a control plane can’t be observed: a new kubelet image has to wait, but a new kubelet flag does not (%s)',
   (drift, expected) => {
     const facts = unreachable('cp-3')(converged());
+    if (drift.startsWith('image')) runsVersion('kubelet', 'worker-1', '1.34.3')(facts);
     const compare: CompareSpec = ({ component, node }) =>
       component === 'kubelet' && node.name === 'worker-1' ? drift : undefined;
     expect(steps({ ...facts, compare }).filter((step) => step.includes('kubelet'))).toEqual(expected);

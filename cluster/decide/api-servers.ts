@@ -1,3 +1,4 @@
+import { componentInfo } from '../components/component.ts';
 import { controlPlanes } from '../declaration/nodes.ts';
 import { versionOfImage } from '../declaration/image-reference.ts';
 import { minorOf, parseVersion, type Version } from '../declaration/versions.ts';
@@ -18,6 +19,7 @@ import {
   type Facts,
   type PlanningRule,
   type Placement,
+  type Reason,
 } from './facts.ts';
 import { hasWantedSpec, targetForRunStep } from './placement.ts';
 import { delayFailingApiServers } from './recovering-api-servers.ts';
@@ -80,8 +82,11 @@ function replaceNext(facts: Facts, all: Placement[], unblocked: Placement[]): Co
   return { ...nothing, steps, held: hasSingleControlPlane(facts) ? [holdBack(next, awaitingWithdrawalReason)] : [] };
 }
 
-const awaitingWithdrawalReason =
-  'this will be the only API server; waiting until the API servers that are being removed are withdrawn from the endpoints';
+const awaitingWithdrawalReason: Reason = {
+  kind: 'others-not-withdrawn',
+  because:
+    'this will be the only API server; waiting until the API servers that are being removed are withdrawn from the endpoints',
+};
 
 /**
  * The API server of a new control plane starts only after its etcd member has become a voter: until then, the node's addition may still
@@ -102,19 +107,30 @@ export const untilAllApiServersServe: Block = (facts) => () => {
   const excluded = excludedFromKeyChange(facts);
   const unobserved = unusableControlPlanes(facts).filter((name) => !excluded.includes(name));
   if (unobserved.length > 0)
-    return `${unobserved.join(', ')} can't be observed; no API server is stopped until all can be observed`;
+    return {
+      kind: 'control-plane-unobserved',
+      because: `${unobserved.join(', ')} can't be observed; no API server is stopped until all can be observed`,
+      nodes: unobserved,
+    };
   const unhealthy = all.find((one) => one.condition !== 'healthy' || one.failedStep !== undefined);
   if (unhealthy)
-    return `the API server on ${unhealthy.node.name} is not healthy; no other API server is stopped until it recovers`;
+    return {
+      kind: 'other-unhealthy',
+      because: `the API server on ${unhealthy.node.name} is not healthy; no other API server is stopped until it recovers`,
+      nodes: [unhealthy.node.name],
+    };
   if (all.length + excluded.length < controlPlanes(facts.declaration).length)
-    return 'not every control plane is prepared yet';
+    return { kind: 'not-prepared', because: 'not every control plane is prepared yet' };
   return undefined;
 };
 
 /** A-01: if a cluster has several API servers, each must be withdrawn from the endpoints before it is stopped. */
 export const untilKubernetesIsObserved: Block = (facts) => () =>
   apiServerPlacements(facts).length > 1 && facts.observation.kubernetes.state !== 'observed'
-    ? "Kubernetes can't be observed, so the API server can't be withdrawn from the endpoints first"
+    ? {
+        kind: 'kubernetes-unobserved',
+        because: "Kubernetes can't be observed, so the API server can't be withdrawn from the endpoints first",
+      }
     : undefined;
 
 /**
@@ -128,15 +144,19 @@ export const whileComponentsAreTooOld: Block = ({ declaration, observation, read
   // If every API server's container is gone, the other components show which version the cluster has.
   const versionSources = servers.length > 0 ? servers : existing;
   if (to === undefined || versionSources.some(({ version }) => hasMinorOf(to, version))) return () => undefined;
-  const because = whySkewTooLarge(to, existing);
-  return () => because && `${because}; declare a version of ${minorOf({ ...to, minor: to.minor - 1 })} first`;
+  const skew = whySkewTooLarge(to, existing);
+  return () =>
+    skew && {
+      ...skew,
+      because: `${skew.because}; declare a version of ${minorOf({ ...to, minor: to.minor - 1 })} first`,
+    };
 };
 
 /**
  * No component may be newer than an API server (S-02). A component's new version is blocked while any API server runs an older minor
  * version, or can't be observed and might run one. The block also applies on nodes where the component is not running yet.
  */
-export function untilApiServersAreUpgraded(facts: Facts): (one: Placement) => string | undefined {
+export function untilApiServersAreUpgraded(facts: Facts): (one: Placement) => Reason | undefined {
   const wanted = versionOfImage(facts.declaration.images['kube-apiserver']);
   // A container with the wanted spec has the wanted image, so only containers with a different spec are checked.
   const olderServer = apiServerPlacements(facts).find(
@@ -146,10 +166,15 @@ export function untilApiServersAreUpgraded(facts: Facts): (one: Placement) => st
   const blockingNode =
     possiblyOlder !== undefined && !areApiServersKnownUpgraded(facts, wanted) ? possiblyOlder : undefined;
   return ({ component }) => {
-    if (olderServer) return `${component} must not be newer than the API server on ${olderServer.node.name}`;
-    return (
-      blockingNode && `${component} must not be newer than the API server on ${blockingNode}, which can't be observed`
-    );
+    if (olderServer)
+      return {
+        kind: 'older-api-server',
+        because: `${component} must not be newer than the API server on ${olderServer.node.name}`,
+        nodes: [olderServer.node.name],
+      };
+    if (blockingNode === undefined) return undefined;
+    const because = `${component} must not be newer than the API server on ${blockingNode}, which can't be observed`;
+    return { kind: 'control-plane-unobserved', because, nodes: [blockingNode] };
   };
 }
 
@@ -199,13 +224,27 @@ export function someApiServerServes(facts: Facts): boolean {
  * Returns why a component must keep its old spec until the API servers are updated and healthy (S-02, S-03). A control plane that can't
  * be observed blocks only image changes, because its API server may still run the old version.
  */
-export function untilApiServersAreDone(facts: Facts): (one: Placement) => string | undefined {
+export function untilApiServersAreDone(facts: Facts): (one: Placement) => Reason | undefined {
   const unfinished = apiServerPlacements(facts).find((one) => !hasWantedSpec(one) || one.condition !== 'healthy');
   const unobserved = unusableControlPlanes(facts);
-  return ({ drift }) => {
-    if (unfinished) return `waiting for the API server on ${unfinished.node.name}`;
-    if (unobserved.length > 0 && drift?.startsWith('image: '))
-      return `the version of the API server on ${unobserved.join(', ')} can't be observed`;
+  return (one) => {
+    if (unfinished)
+      return {
+        kind: 'api-server-first',
+        because: `waiting for the API server on ${unfinished.node.name}`,
+        nodes: [unfinished.node.name],
+      };
+    if (unobserved.length > 0 && getsOtherImage(facts, one))
+      return {
+        kind: 'control-plane-unobserved',
+        because: `the version of the API server on ${unobserved.join(', ')} can't be observed`,
+        nodes: unobserved,
+      };
     return undefined;
   };
+}
+
+function getsOtherImage(facts: Facts, { component, container, drift }: Placement): boolean {
+  const image = drift === undefined ? undefined : imageOf(facts, container);
+  return image !== undefined && image !== facts.declaration.images[componentInfo[component].image];
 }

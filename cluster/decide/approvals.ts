@@ -127,7 +127,7 @@ export const policyRequirements = ({
 }: ApprovalPolicy): string[] => [...reasons, ...(byAnother === true ? ['another person'] : [])];
 
 function approvalRequestFor(
-  { risk, subject, because, askedBy }: Risk,
+  { risk, subject: { change: _hashed, ...subject }, because, askedBy }: Risk,
   { node }: Target,
   fingerprint: string,
   revision: number,
@@ -141,6 +141,7 @@ function rejectionBlocker(request: PendingApproval, { by, reason }: { by: string
   return {
     gate: 'approval-rejected',
     code: 'ApprovalRefused',
+    nodes: request.nodes.filter((node) => node === request.target),
     because: `${describeSubject(request)} was rejected by ${by}${why}`,
     fix: 'remove the change from the declaration, or apply a new revision to request approval again (changing a comment is enough)',
   };

@@ -1,11 +1,11 @@
-import type { Facts, Placement } from './facts.ts';
+import type { Facts, Placement, Reason } from './facts.ts';
 import type { RolloutLimits } from './rollout.ts';
 
 /**
  * A check that returns why a change to a component on a node has to wait, or undefined if the change may proceed. `decide.ts` lists these
  * checks for each component.
  */
-export type Block = (facts: Facts) => (placement: Placement) => string | undefined;
+export type Block = (facts: Facts) => (placement: Placement) => Reason | undefined;
 
 export interface Blocks {
   /** These checks keep the new spec from being deployed on a node, even if the component is not running there. */
@@ -19,7 +19,7 @@ export function combineBlocks(facts: Facts, blocks: Block[]): ReturnType<Block> 
   let checks: ReturnType<Block>[] | undefined;
   return (placement) => {
     checks ??= blocks.map((block) => block(facts));
-    return checks.reduce<string | undefined>((found, check) => found ?? check(placement), undefined);
+    return checks.reduce<Reason | undefined>((found, check) => found ?? check(placement), undefined);
   };
 }
 

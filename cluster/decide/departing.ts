@@ -5,10 +5,10 @@ import { podsLeft } from '../drain.ts';
 import { kubernetesNode } from '../view.ts';
 import { whyNotObserved } from '../observation.ts';
 import type { DepartingNode, DrainRecord, KubernetesNode, Observation } from '../observation.ts';
-import type { Blocker, Wait } from '../plan.ts';
+import type { Blocker } from '../plan.ts';
 import type { Step } from '../steps/step.ts';
 import type { Target } from '../steps/base.ts';
-import { nothing, type Contribution, type Facts } from './facts.ts';
+import { nothing, type Contribution, type Facts, type FoundWait, type Reason } from './facts.ts';
 import { secondsBetween } from './seconds-between.ts';
 import { whyNotWithdrawn } from './withdrawal.ts';
 
@@ -59,6 +59,13 @@ export function departures(facts: Facts): Contribution & { notes: string[] } {
   };
 }
 
+/** The note on a node that has left the declaration and can't be cleaned up yet; undefined for any other node. */
+export function noteOnDeparted(facts: Facts, name: string): string | undefined {
+  const departing = facts.observation.departing?.[name];
+  const stage = departing && nextDepartureStage(facts, name, departing);
+  return stage?.kind === 'note' ? stage.note : undefined;
+}
+
 export interface DepartureAction {
   kind: 'drain-node' | 'remove-node' | 'delete-node-object';
   target: Target;
@@ -66,7 +73,7 @@ export interface DepartureAction {
 
 export type DepartureStage = { blockers?: Blocker[] } & (
   | DepartureAction
-  | { kind: 'wait'; waits: Wait[] }
+  | { kind: 'wait'; waits: FoundWait[] }
   | { kind: 'held'; held: Contribution['held'] }
   | { kind: 'note'; note: string }
 );
@@ -76,7 +83,8 @@ const isDepartureAction = (stage: DepartureStage): stage is DepartureAction & { 
 
 function nextDepartureStage(facts: Facts, name: string, { seen }: DepartingNode): DepartureStage {
   const { observation } = facts;
-  if (observation.kubernetes.state !== 'observed') return heldStage(name, `Kubernetes can't be observed`);
+  if (observation.kubernetes.state !== 'observed')
+    return heldStage(name, { kind: 'kubernetes-unobserved', because: `Kubernetes can't be observed` });
   const drainStage = drainStageOfDeparting(facts, name, seen);
   if (drainStage) return drainStage;
   const because = 'it has left the declaration';
@@ -103,13 +111,17 @@ function drainStageOfDeparting(facts: Facts, name: string, seen: DepartingNode['
  * departing node. So when all control planes are replaced, that node's kubelet reaches only the former API servers, and needs one of them
  * to finish the drain.
  */
-export function whyDrainNeedsFormerControlPlane(facts: Facts): string | undefined {
+export function whyDrainNeedsFormerControlPlane(facts: Facts): Reason | undefined {
   const declaredServers = controlPlanes(facts.declaration).map(({ address }) => endpoint(address, ports.apiServer));
   for (const [name, { seen }] of Object.entries(facts.observation.departing ?? {})) {
     const riversSpec = seen.state === 'observed' ? seen.containers.rivers?.spec : undefined;
     if (riversSpec === undefined || declaredServers.some((server) => riversSpec.includes(` ${server}`))) continue;
     if (drainStageOfDeparting(facts, name, seen))
-      return `waiting for ${name} to be drained: its kubelet reaches only the former control planes`;
+      return {
+        kind: 'not-drained',
+        because: `waiting for ${name} to be drained: its kubelet reaches only the former control planes`,
+        nodes: [name],
+      };
   }
   return undefined;
 }
@@ -132,9 +144,14 @@ export function mayBeDrained(
  * W-08: nothing is removed from a node until its etcd member has left the member list and the member's data directory has been moved to
  * the trash.
  */
-function whyEtcdBlocksRemoval({ records }: Observation, name: string): string | undefined {
+function whyEtcdBlocksRemoval({ records }: Observation, name: string): Reason | undefined {
   const membership = records.etcd.state === 'never' ? undefined : records.etcd.memberships[name];
-  return membership && `waiting for its etcd member ${membership.memberId ?? ''} to be removed`;
+  return (
+    membership && {
+      kind: 'etcd-member',
+      because: `waiting for its etcd member ${membership.memberId ?? ''} to be removed`,
+    }
+  );
 }
 
 /** The next step of a drain; undefined when the node is cordoned and has no pods left to evict. */
@@ -165,13 +182,19 @@ export function nextDrainStage(
   const waits =
     overdueBlockers.length > 0
       ? []
-      : pods.slice(0, 20).map((pod) => ({ on: pod, because: whyPodRemains(record, pod, name) }));
+      : pods.slice(0, 20).map((pod) => ({ on: pod, ...whyPodRemains(record, pod, name) }));
   return { kind: 'wait', waits, blockers: overdueBlockers };
 }
 
-function whyPodRemains({ refused }: DrainRecord, pod: string, node: string): string {
+function whyPodRemains({ refused }: DrainRecord, pod: string, node: string): Reason {
   const refusal = refused.find((one) => one.pod === pod);
-  return refusal ? `not evicted from ${node} yet: ${refusal.because}` : `it is terminating on ${node}`;
+  return refusal
+    ? {
+        kind: 'not-evicted',
+        because: `not evicted from ${node} yet: ${refusal.because}`,
+        quote: `${pod} ${refusal.because}`,
+      }
+    : { kind: 'terminating', because: `it is terminating on ${node}`, quote: pod };
 }
 
 interface OverdueDrain {
@@ -184,7 +207,7 @@ interface OverdueDrain {
 }
 
 function overdueDrainBlocker({ facts, name, pods, record, elapsedSeconds, timeoutSeconds }: OverdueDrain): Blocker {
-  const podReasons = pods.slice(0, 5).map((pod) => `${pod}: ${whyPodRemains(record, pod, name)}`);
+  const podReasons = pods.slice(0, 5).map((pod) => `${pod}: ${whyPodRemains(record, pod, name).because}`);
   const remainingPods = `${podsLeft(pods)} (${podReasons.join('; ')})`;
   return {
     gate: 'drain',
@@ -197,9 +220,10 @@ function overdueDrainBlocker({ facts, name, pods, record, elapsedSeconds, timeou
   };
 }
 
-function heldStage(node: string, because: string): DepartureStage {
+function heldStage(node: string, reason: Reason): DepartureStage {
+  const because = `${node} is leaving the cluster: ${reason.because}`;
   return {
     kind: 'held',
-    held: [{ gate: 'departure', node, component: 'kubelet', because: `${node} is leaving the cluster: ${because}` }],
+    held: [{ gate: 'departure', node, component: 'kubelet', ...reason, because }],
   };
 }

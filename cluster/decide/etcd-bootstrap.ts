@@ -48,6 +48,7 @@ const heldUntilPrepared = (node: string): HeldWork => ({
   gate: 'etcd-bootstrap',
   node,
   component: 'etcd',
+  kind: 'not-prepared',
   because: 'the node is not prepared yet, and etcd needs all control planes for its first start',
 });
 
@@ -56,6 +57,7 @@ function missingControlPlanesBlocker(unusable: string[], record: EtcdRecord): Bl
   return {
     gate: 'etcd-bootstrap',
     code: 'QuorumAtRisk',
+    nodes: unusable,
     because: `etcd needs all control planes for its first start, but ${unusable.join(', ')} can't be used`,
     fix: isRestore
       ? `bring ${unusable.join(', ')} back, or set up a new machine with its name and address (cke-client ssh accept-host-key NODE KEY)`
@@ -76,6 +78,7 @@ function unrecordedEtcdBlocker(facts: Facts, record: EtcdRecord): Blocker | unde
     gate: 'W-04',
     code: 'QuorumAtRisk',
     component: 'etcd',
+    nodes: found.map(({ name }) => name),
     because: `etcd has run on ${where} already, and there is no record of its bootstrap: no new cluster is started over its data`,
     fix:
       'restore the records of this cluster in the management etcd; or, to build a new cluster, remove the container etcd (if any) ' +
@@ -97,6 +100,7 @@ function changedMembersBlocker(facts: Facts, record: EtcdRecord): Blocker | unde
     gate: 'etcd-bootstrap',
     code: 'QuorumAtRisk',
     component: 'etcd',
+    nodes: [...initialMembers, ...declared],
     because:
       `the first start of etcd has begun on ${initialMembers.join(', ')}, but the declared control planes are now ` +
       `${declared.join(', ')}: the members can't change until etcd is running`,

@@ -6,9 +6,10 @@ import { refused, type Verdict } from '../etcd/verdict.ts';
 import type { EtcdMember, EtcdObservation } from '../observation.ts';
 import type { Disruption } from '../steps/base.ts';
 import type { Step } from '../steps/step.ts';
-import { nothing, type Contribution, type Facts, type Placement } from './facts.ts';
+import { nothing, type Contribution, type Facts, type Placement, type Reason } from './facts.ts';
+import { refusalReason } from './membership-change.ts';
 import { isRunning, targetForRunStep } from './placement.ts';
-import { whyUnproven } from './rollout.ts';
+import { failedStepReason, whyUnproven } from './rollout.ts';
 import { componentVersionsIn, whySkewTooLarge } from './version-skew.ts';
 
 type ObservedEtcd = Extract<EtcdObservation, { state: 'observed' }>;
@@ -43,14 +44,14 @@ export function maintainEtcd(facts: Facts, members: Placement[]): Contribution {
   const [next] = outdated.toSorted((a, b) => restartOrder(etcd, a) - restartOrder(etcd, b));
   if (next === undefined) return nothing;
   const verdict = mayRestartMember(declaration, etcd, next.node.name);
-  const because =
+  const reason =
     verdict.kind === 'allowed'
       ? (whyNotRestartMember(etcd, members, next) ?? whyVersionTooNew(facts))
-      : verdict.because;
-  if (because !== undefined)
+      : refusalReason(verdict);
+  if (reason !== undefined)
     return {
       ...nothing,
-      held: outdated.map(({ node }) => ({ gate: 'I-03', node: node.name, component: 'etcd', because })),
+      held: outdated.map(({ node }) => ({ gate: 'I-03', node: node.name, component: 'etcd', ...reason })),
     };
   return { ...nothing, steps: [restartStep(etcd, next)] };
 }
@@ -58,7 +59,7 @@ export function maintainEtcd(facts: Facts, members: Placement[]): Contribution {
 /**
  * Why the declared etcd version must not be deployed yet: a running member would be too many minor versions behind that version (S-05).
  */
-function whyVersionTooNew({ declaration, observation, readImage }: Facts): string | undefined {
+function whyVersionTooNew({ declaration, observation, readImage }: Facts): Reason | undefined {
   const to = versionOfImage(declaration.images.etcd);
   return to && whySkewTooLarge(to, componentVersionsIn(observation, readImage));
 }
@@ -87,16 +88,17 @@ function restartOrder(etcd: ObservedEtcd, one: Placement): number {
  * failing or still starting on another node (`whyUnproven`). The exception does not cover a member that can't be observed, since that
  * member may be in sync.
  */
-function whyNotRestartMember(etcd: ObservedEtcd, members: Placement[], next: Placement): string | undefined {
+function whyNotRestartMember(etcd: ObservedEtcd, members: Placement[], next: Placement): Reason | undefined {
   const member = memberOf(etcd, next);
   const unproven = whyUnproven(members.filter((one) => one !== next));
   if (unproven !== undefined) return unproven;
   if (member?.sync === 'unsynced' || member?.role === 'learner') return undefined;
   const failed = members.find(({ failedStep }) => failedStep !== undefined);
-  if (failed?.failedStep) return failed.failedStep.because;
+  if (failed?.failedStep) return failedStepReason(failed.failedStep);
   const others = etcd.members.filter((one) => one !== member);
   const unsynced = others.find(({ sync }) => sync !== 'synced');
-  return (
-    unsynced && `the etcd member on ${unsynced.node ?? unsynced.id} is not in sync, so no other member may be stopped`
-  );
+  if (unsynced === undefined) return undefined;
+  const where = unsynced.node ?? unsynced.id;
+  const because = `the etcd member on ${where} is not in sync, so no other member may be stopped`;
+  return { kind: 'other-unhealthy', because, nodes: [where] };
 }

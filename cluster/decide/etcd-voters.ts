@@ -1,6 +1,6 @@
 import type { EtcdMember } from '../observation.ts';
-import type { Blocker, Wait } from '../plan.ts';
-import { nothing, type Contribution, type Placement } from './facts.ts';
+import type { Blocker } from '../plan.ts';
+import { nothing, type Contribution, type FoundWait, type Placement } from './facts.ts';
 import { isCrashingOrStuck, isRunning, keepsCrashing, mayRecover, startUpSeconds } from './placement.ts';
 
 /**
@@ -8,7 +8,7 @@ import { isCrashingOrStuck, isRunning, keepsCrashing, mayRecover, startUpSeconds
  */
 export function reportUnsyncedVoters(voters: EtcdMember[], placements: Placement[]): Contribution {
   const synced = voters.filter(({ sync }) => sync === 'synced').length;
-  const waits: Wait[] = [];
+  const waits: FoundWait[] = [];
   const blockers: Blocker[] = [];
   for (const member of voters) {
     if (member.sync === 'synced') continue;
@@ -22,7 +22,7 @@ export function reportUnsyncedVoters(voters: EtcdMember[], placements: Placement
         (placement) => placement.node.name === member.node && (isComingUp(placement) || didNotRespondInTime(placement)),
       )
     )
-      waits.push({ on: `etcd on ${who}`, because, until: 'started' });
+      waits.push({ on: `etcd on ${who}`, kind: 'voter-unsynced', because, until: 'started' });
     else blockers.push(unsyncedBlocker(member, because));
   }
   return { ...nothing, waits, blockers };

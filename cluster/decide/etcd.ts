@@ -1,4 +1,4 @@
-import { controlPlanes } from '../declaration/nodes.ts';
+import { controlPlaneNames, controlPlanes } from '../declaration/nodes.ts';
 import { quorum } from '../etcd/quorum.ts';
 import { bootstrapEtcd } from './etcd-bootstrap.ts';
 import { maintainEtcd } from './etcd-maintenance.ts';
@@ -30,7 +30,7 @@ export function decideEtcd(facts: Facts): EtcdDecision {
       ...combine([
         start,
         { ...nothing, steps: startUndeclaredMembers(facts) },
-        reportUnobservableEtcd(etcd.because, members, start),
+        reportUnobservableEtcd({ because: etcd.because, nodes: controlPlaneNames(facts.declaration) }, members, start),
       ]),
       serves: 'no',
     };
@@ -63,11 +63,15 @@ const isSettled = ({ memberships }: Exclude<EtcdRecord, { state: 'never' }>, nod
  * Handles the case that no member could be queried. The operation waits while a majority of the members may still come up. Otherwise a
  * blocker is reported.
  */
-function reportUnobservableEtcd(reason: string, members: Placement[], { blockers }: Contribution): Contribution {
+function reportUnobservableEtcd(
+  { because: reason, nodes }: { because: string; nodes: string[] },
+  members: Placement[],
+  { blockers }: Contribution,
+): Contribution {
   const because = `etcd can't be observed: ${reason}`;
   const unblocked = members.filter(({ node }) => !blockers.some((blocker) => blocker.node === node.name));
   if (unblocked.length >= quorum(members.length) && unblocked.some(isComingUp))
-    return { ...nothing, waits: [{ on: 'etcd', because, until: 'started' }] };
+    return { ...nothing, waits: [{ on: 'etcd', kind: 'etcd-unobserved', because, until: 'started' }] };
   const fix = 'bring back a majority of its members; cke-client why <node> shows the state of each member';
-  return { ...nothing, blockers: [{ gate: 'I-01', code: 'EtcdUnavailable', component: 'etcd', because, fix }] };
+  return { ...nothing, blockers: [{ gate: 'I-01', code: 'EtcdUnavailable', nodes, component: 'etcd', because, fix }] };
 }

@@ -50,22 +50,38 @@ export type CompareSpec = (
   label: string | undefined,
 ) => string | undefined;
 
+/** Why something has to wait. Code reads the fields; only people read `because`. */
+export interface Reason {
+  /** Stable name of the condition. Reasons of one kind are merged if they hold for many nodes. */
+  kind: string;
+  because: string;
+  /** The nodes that cause it. */
+  nodes?: string[];
+  /** What a component or Kubernetes said, if `because` quotes it. Reasons with different quotes are not merged. */
+  quote?: string | undefined;
+}
+
+/** A blocker as a rule reports it. It needs a `kind` only if its gate and code have several reasons. */
+export type FoundBlocker = Blocker & Partial<Reason>;
+
+/** A wait as a rule reports it. */
+export type FoundWait = Wait & Reason & { component?: Component };
+
 /** The steps, blockers and waits that one rule adds to the plan. */
 export interface Contribution {
   steps: Step[];
-  blockers: Blocker[];
-  waits: Wait[];
+  blockers: FoundBlocker[];
+  waits: FoundWait[];
   /** Work that waits for other work. Reported as a wait while the plan makes progress, and as a blocker otherwise. */
   held: HeldWork[];
 }
 
 /** Work on one component of a node that waits for other work. */
-export interface HeldWork {
+export interface HeldWork extends Reason {
   /** The id of the rule or check that delays the work, such as `A-01`. */
   gate: string;
   node: string;
   component: Component;
-  because: string;
 }
 
 /** A rule of decide(). It takes facts and returns steps with their reasons. It must be pure, and must return a result for every input. */

@@ -4,9 +4,8 @@ import { controlPlanes } from '../declaration/nodes.ts';
 import { kmsServerCipher } from '../encryption/cipher.ts';
 import { apiServerCiphers } from '../encryption/key-change.ts';
 import { configuredCiphers } from '../encryption/cipher-rollout.ts';
-import type { Blocker, Wait } from '../plan.ts';
 import type { Block } from './blocks.ts';
-import { placements, usableNode, type Facts, type PlanningRule } from './facts.ts';
+import { placements, usableNode, type Facts, type FoundBlocker, type FoundWait, type PlanningRule } from './facts.ts';
 import { hasWantedSpec, describeContainerHealth } from './placement.ts';
 import { rollOut } from './rollout.ts';
 
@@ -22,7 +21,12 @@ export const kmsPlugins: PlanningRule = (facts) => {
   return { ...rest, blockers: [], waits: [...waits, ...blockers.map(asWait)] };
 };
 
-const asWait = ({ node = '', because }: Blocker): Wait => ({ on: `vault-kms on ${node}`, because });
+const asWait = ({ node = '', gate, because, quote }: FoundBlocker): FoundWait => ({
+  on: `vault-kms on ${node}`,
+  kind: gate,
+  because,
+  quote,
+});
 
 /**
  * An API server that uses the plugin is not started until the plugin on its node is healthy. Without the plugin, the API server
@@ -36,7 +40,8 @@ export const untilKmsPluginServes: Block = (facts) => (server) => {
   const lastLine = plugin?.container?.lastLog?.at(-1);
   const state = plugin === undefined ? 'it is not there' : (plugin.drift ?? describeContainerHealth(plugin));
   const logSuffix = lastLine === undefined ? '' : `; its last log line: ${lastLine}`;
-  return `waiting for vault-kms on ${node.name}: ${state}${logSuffix}${isPluginDeclared(facts, node) ? '' : vaultUndeclaredHint}`;
+  const because = `waiting for vault-kms on ${node.name}: ${state}${logSuffix}${isPluginDeclared(facts, node) ? '' : vaultUndeclaredHint}`;
+  return { kind: 'kms-plugin', because, quote: lastLine };
 };
 
 const isPluginDeclared = ({ declaration }: Facts, node: NodeDeclaration): boolean =>

@@ -43,7 +43,12 @@ export function kubeletRegistration(facts: Facts, kubelets: Placement[]): Contri
       targets.length === 0 ? [] : [{ kind: 'run-component', component: 'kubelet', targets, disruption: 'restart' }],
     waits: unregistered
       .filter((one) => !hasRunLongerThan(registrationSeconds)(one))
-      .map(({ node }) => ({ on: node.name, because: 'its kubelet has not registered it yet', until: 'started' })),
+      .map(({ node }) => ({
+        on: node.name,
+        kind: 'unregistered',
+        because: 'its kubelet has not registered it yet',
+        until: 'started',
+      })),
   };
 }
 

@@ -17,7 +17,10 @@ export const waitForFirstApiServer: PlanningRule = (facts) => {
   const [first] = controlPlanes(facts.declaration);
   if (first === undefined || someApiServerServes(facts)) return nothing;
   const because = 'no API server is healthy yet';
-  return { ...nothing, held: [{ gate: 'A-02', node: first.name, component: 'kube-apiserver', because }] };
+  return {
+    ...nothing,
+    held: [{ gate: 'A-02', node: first.name, component: 'kube-apiserver', kind: 'no-api-server', because }],
+  };
 };
 
 /**
@@ -52,7 +55,13 @@ export const untilOtherInstancesAreHealthy: Block =
   ({ component, node: { name } }) => {
     const all = placements(facts, component, controlPlanes(facts.declaration));
     const down = all.find((one) => one.node.name !== name && one.condition !== 'healthy');
-    return down && `${component} on ${down.node.name} is not healthy, so no other instance may be stopped`;
+    return (
+      down && {
+        kind: 'other-unhealthy',
+        because: `${component} on ${down.node.name} is not healthy, so no other instance may be stopped`,
+        nodes: [down.node.name],
+      }
+    );
   };
 
 /**

@@ -1,14 +1,14 @@
 import { controlPlanes } from '../declaration/nodes.ts';
 import { nodesOf, type Step } from '../steps/step.ts';
 import type { Target } from '../steps/base.ts';
-import type { Wait } from '../plan.ts';
+import type { NodeLease } from '../observation.ts';
 import { mayBePoweredOff } from '../out-of-service.ts';
 import { disruptsControlPlane } from './clashes.ts';
-import type { Facts } from './facts.ts';
+import type { Facts, FoundWait } from './facts.ts';
 
 interface FilteredSteps {
   steps: Step[];
-  waits: Wait[];
+  waits: FoundWait[];
   notes: string[];
 }
 
@@ -39,14 +39,14 @@ export function withoutStepsOnPausedNodes(facts: Facts, steps: Step[]): Filtered
     const targets = (step.targets as Target[]).filter(({ node }) => !pausedNodes.has(node));
     return targets.length === 0 ? [] : [{ ...step, targets }];
   });
-  const describePause = (node: string, { holder, at, because }: (typeof leases)[number][1]) =>
-    `${node} is paused by ${holder} since ${at} (${because}): the node is not changed until you run cke-client resume --node ${node}`;
   const hasDropped = remaining.length < steps.length || remaining.some((step, index) => step !== steps[index]);
   return hasDropped
     ? {
         steps: remaining,
         waits: leases.map(([node, lease]) => ({
           on: node,
+          kind: 'paused',
+          quote: `${lease.holder} ${lease.because}`,
           because: describePause(node, lease),
           until: 'approval' as const,
         })),
@@ -54,3 +54,6 @@ export function withoutStepsOnPausedNodes(facts: Facts, steps: Step[]): Filtered
       }
     : { steps, waits: [], notes: leases.map(([node, lease]) => describePause(node, lease)) };
 }
+
+export const describePause = (node: string, { holder, at, because }: NodeLease): string =>
+  `${node} is paused by ${holder} since ${at} (${because}): the node is not changed until you run cke-client resume --node ${node}`;

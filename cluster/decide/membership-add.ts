@@ -24,7 +24,11 @@ export function addMissingMember({ facts, etcd, record }: MembershipContext): Co
   const [next] = ready;
   // If there are more voters than declared, a new control plane that is unavailable must not delay the removal of surplus members.
   if (next === undefined && votersOf(etcd).length > controlPlaneNodes.length) return undefined;
-  if (next === undefined) return held(withoutMember[0]?.name ?? '', 'the node is not ready for an etcd member yet');
+  if (next === undefined)
+    return held(withoutMember[0]?.name ?? '', {
+      kind: 'not-prepared',
+      because: 'the node is not ready for an etcd member yet',
+    });
   const verdict = mayAddLearner({
     etcd,
     peerUrl: peerUrl(next.address),

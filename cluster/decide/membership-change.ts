@@ -4,7 +4,7 @@ import type { Verdict } from '../etcd/verdict.ts';
 import type { EtcdMember, EtcdRecord } from '../observation.ts';
 import type { RemovalManner } from '../steps/membership-steps.ts';
 import type { Step } from '../steps/step.ts';
-import { nothing, type Contribution, type Facts, type Placement } from './facts.ts';
+import { nothing, type Contribution, type Facts, type Placement, type Reason } from './facts.ts';
 
 /** Ids of the safety rules (docs/reference/rules.md) that refuse a change only temporarily, usually for a few seconds. */
 const rulesWithTemporaryRefusals = ['I-04', 'I-07', 'I-09'];
@@ -56,13 +56,13 @@ export const step = (fields: WithoutDisruption<Step>): Contribution => ({
 /** Returns a result that waits for the member on a node. Use it when the condition resolves without any step. */
 export const wait = (node: string, because: string): Contribution => ({
   ...nothing,
-  waits: [{ on: `etcd on ${node}`, because }],
+  waits: [{ on: `etcd on ${node}`, kind: 'etcd-membership', because }],
 });
 
 /** Returns a result that postpones the membership change until other steps of the plan are done. */
-export const held = (node: string, because: string): Contribution => ({
+export const held = (node: string, reason: Reason): Contribution => ({
   ...nothing,
-  held: [{ gate: 'etcd-membership', node, component: 'etcd', because }],
+  held: [{ gate: 'etcd-membership', node, component: 'etcd', ...reason }],
 });
 
 /**
@@ -72,13 +72,17 @@ export const held = (node: string, because: string): Contribution => ({
 export function reportRefusal(node: string, verdict: Exclude<Verdict, { kind: 'allowed' }>): Contribution {
   if (verdict.kind === 'refused' && rulesWithTemporaryRefusals.includes(verdict.rule))
     return wait(node, verdict.because);
-  return verdict.rule === 'I-15' ? held(node, verdict.because) : blocked(node, verdict);
+  return verdict.rule === 'I-15' ? held(node, refusalReason(verdict)) : blocked(node, verdict);
+}
+
+export function refusalReason({ rule, because, nodes = [] }: Exclude<Verdict, { kind: 'allowed' }>): Reason {
+  return { kind: rule, because, nodes };
 }
 
 /** Reports a blocker that names the safety rule that refused the change. */
 export function blocked(
   node: string | undefined,
-  { rule, because }: Exclude<Verdict, { kind: 'allowed' }>,
+  { rule, because, nodes = [] }: Exclude<Verdict, { kind: 'allowed' }>,
 ): Contribution {
   const fix = node === undefined ? 'cke-client status shows the members' : `cke-client why ${node}`;
   return {
@@ -88,6 +92,7 @@ export function blocked(
         gate: rule,
         code: 'QuorumAtRisk',
         ...(node !== undefined && { node }),
+        nodes,
         component: 'etcd',
         because: `the etcd membership can't be changed now: ${because}`,
         fix,

@@ -35,8 +35,7 @@ export function advanceLearner(input: MembershipContext, learner: EtcdMember): C
     });
   if (hasFailedMembershipStep(facts, node)) return nothing;
   const placement = input.members.find((one) => one.node.name === node);
-  if (placement === undefined || usableNode(facts, node) === undefined)
-    return held(node, `${node} can't be observed, so its learner is left unchanged for now`);
+  if (placement === undefined || usableNode(facts, node) === undefined) return heldWhileUnobserved(node);
   if (membership.state === 'first-start' && learner.name === '')
     return isRunning(placement.condition)
       ? wait(node, 'the learner has just been started')
@@ -96,8 +95,7 @@ function handleUnrecordedLearner(input: MembershipContext, learner: EtcdMember):
     const hasNeverStarted = learner.name === '';
     if (hasNeverStarted && !isControlPlane(facts.declaration, node))
       return planMemberRemoval(input, learner, { manner: 'learner', because: `${label} is not declared any more` });
-    if (usableNode(facts, node) === undefined)
-      return held(node, `${node} can't be observed, so its learner is left unchanged for now`);
+    if (usableNode(facts, node) === undefined) return heldWhileUnobserved(node);
     if (hasNeverStarted && !hasFailedMembershipStep(facts, node))
       return step({ kind: 'add-etcd-member', target: { node, because: 'its addition was interrupted' } });
   }
@@ -109,3 +107,9 @@ function handleUnrecordedLearner(input: MembershipContext, learner: EtcdMember):
       'no member is added or removed while that learner exists',
   });
 }
+
+const heldWhileUnobserved = (node: string): Contribution =>
+  held(node, {
+    kind: 'control-plane-unobserved',
+    because: `${node} can't be observed, so its learner is left unchanged for now`,
+  });

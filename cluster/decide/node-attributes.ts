@@ -1,11 +1,10 @@
 import { cniConfiguration } from '../components/cni.ts';
 import { attributeChanges } from '../node-attributes/attribute-changes.ts';
-import type { Blocker, Wait } from '../plan.ts';
 import { mayBePoweredOff } from '../out-of-service.ts';
 import { flannelAnnotation } from '../resources/built-in/labels.ts';
 import { lacksPodNetwork } from '../resources/built-in/pod-health.ts';
 import { kubernetesNode } from '../view.ts';
-import { isPrepared, nothing, usableNode, type PlanningRule } from './facts.ts';
+import { isPrepared, nothing, usableNode, type FoundBlocker, type FoundWait, type PlanningRule } from './facts.ts';
 
 /** Seconds that a node may take to become Ready after its kubelet has started. After that time, a blocker is reported. */
 const readySeconds = 180;
@@ -54,8 +53,8 @@ export const cniConfigurations: PlanningRule = (facts) => {
  * because the node may stay not Ready until a person installs a network add-on.
  */
 export const readiness: PlanningRule = (facts) => {
-  const blockers: Blocker[] = [];
-  const waits: Wait[] = [];
+  const blockers: FoundBlocker[] = [];
+  const waits: FoundWait[] = [];
   const { kubernetes } = facts.observation;
   const isNetworkReported = kubernetes.state === 'observed' && kubernetes.network?.idle !== undefined;
   for (const { name } of facts.declaration.nodes) {
@@ -63,12 +62,22 @@ export const readiness: PlanningRule = (facts) => {
     const kubelet = usableNode(facts, name)?.containers.kubelet;
     if (node === undefined || node.ready === 'true' || kubelet === undefined || mayBePoweredOff(facts, name)) continue;
     if (isNetworkReported && lacksPodNetwork(node)) continue;
-    const because = `${name} is not Ready: ${node.readyMessage}`;
+    const reason = {
+      kind: 'not-ready',
+      because: `${name} is not Ready: ${node.readyMessage}`,
+      quote: node.readyMessage,
+    };
     const { network } = facts.declaration;
     const hasCni = network !== 'none' || facts.observation.records.cniConfigurations[name] !== undefined;
-    if (kubelet.upSeconds < readySeconds) waits.push({ on: name, because, ...(hasCni && { until: 'started' }) });
+    if (kubelet.upSeconds < readySeconds) waits.push({ on: name, ...reason, ...(hasCni && { until: 'started' }) });
     else
-      blockers.push({ gate: 'node-not-ready', code: 'NotHealthy', node: name, because, fix: `cke-client why ${name}` });
+      blockers.push({
+        gate: 'node-not-ready',
+        code: 'NotHealthy',
+        node: name,
+        ...reason,
+        fix: `cke-client why ${name}`,
+      });
   }
   return { ...nothing, blockers, waits };
 };

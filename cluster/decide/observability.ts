@@ -12,7 +12,11 @@ export const kubernetesObservability: PlanningRule = (facts) => {
   if (serving.length === 0) return nothing;
   const because = `Kubernetes can't be observed: ${kubernetes.because}`;
   if (serving.some(({ container }) => (container?.upSeconds ?? 0) < startUpSeconds))
-    return { ...nothing, waits: [{ on: 'Kubernetes', because, until: 'started' }] };
-  const fix = `cke-client why ${serving.map(({ node }) => node.name)[0]}`;
-  return { ...nothing, blockers: [{ gate: 'kubernetes-unobservable', code: 'KubernetesUnavailable', because, fix }] };
+    return { ...nothing, waits: [{ on: 'Kubernetes', kind: 'kubernetes-unobserved', because, until: 'started' }] };
+  const nodes = serving.map(({ node }) => node.name);
+  const fix = `cke-client why ${nodes[0]}`;
+  return {
+    ...nothing,
+    blockers: [{ gate: 'kubernetes-unobservable', code: 'KubernetesUnavailable', nodes, because, fix }],
+  };
 };

@@ -70,6 +70,10 @@ export function describeContainerHealth({ container }: Pick<Placement, 'containe
   return container.health.state === 'healthy' ? 'it is healthy' : container.health.because;
 }
 
+/** The container's state or, if it runs, the answer of its health check. */
+export const healthQuote = ({ container }: Pick<Placement, 'container'>): string | undefined =>
+  container?.state === 'running' && container.health.state !== 'healthy' ? container.health.because : container?.state;
+
 export function targetForRunStep({ node, container, drift }: Placement): ContainerTarget {
   return {
     node: node.name,

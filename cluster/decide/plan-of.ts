@@ -1,11 +1,12 @@
 import type { Blocker, Phase, Plan, Wait } from '../plan.ts';
 import { phaseOf, type Step } from '../steps/step.ts';
-import type { Contribution, Facts, HeldWork } from './facts.ts';
+import type { Contribution, Facts, FoundBlocker, FoundWait, HeldWork } from './facts.ts';
 import { overdueCertificates } from './overdue-certificates.ts';
 import { mergeBlockersByReason, mergeWaitsByReason } from './same-reason.ts';
 
 /** The steps that may begin now. `blockers` and `waits` say why the other steps were removed from the plan. */
-interface Decision extends Required<Pick<Plan, 'steps' | 'blockers' | 'waits' | 'pending' | 'notes'>> {
+interface Decision extends Required<Pick<Plan, 'steps' | 'blockers' | 'pending' | 'notes'>> {
+  waits: FoundWait[];
   /** The blockers, waits and held-back container changes that the planning rules have reported. */
   found: Omit<Contribution, 'steps'>;
 }
@@ -25,12 +26,12 @@ export function planOf(facts: Facts, decision: Decision): Plan {
       ...decision.blockers,
       ...(makesProgress || needsApproval ? [] : found.held.map(heldBlocker)),
     ]),
-  );
+  ).map(reportedBlocker);
   const waits = mergeWaitsByReason(facts, [
     ...found.waits,
     ...decision.waits,
     ...(makesProgress ? found.held.map(heldWait) : needsApproval ? found.held.map(approvalWait) : []),
-  ]);
+  ]).map(reportedWait);
   const expiring = overdueCertificates(facts);
   const plan = {
     phase: phaseOfPlan({ steps, blockers, waits }),
@@ -44,23 +45,23 @@ export function planOf(facts: Facts, decision: Decision): Plan {
 }
 
 /** The blocker for a change that is held back, when nothing else in the plan can unblock it. */
-function heldBlocker({ gate, node, component, because }: HeldWork): Blocker {
-  const fix = `cke-client why ${node}`;
-  return {
-    gate,
-    code: 'NotHealthy',
-    node,
-    component,
-    because: `${component} on ${node} is held back: ${because}`,
-    fix,
-  };
+function heldBlocker(held: HeldWork): FoundBlocker {
+  const { node, component } = held;
+  const because = `${component} on ${node} is held back: ${held.because}`;
+  return { ...held, code: 'NotHealthy', because, fix: `cke-client why ${node}` };
 }
 
-const heldWait = ({ node, component, because }: HeldWork): Wait => ({ on: `${component} on ${node}`, because });
+const heldWait = (held: HeldWork): FoundWait => ({ ...held, on: `${held.component} on ${held.node}` });
 
-const approvalWait = (held: HeldWork): Wait => ({ ...heldWait(held), until: 'approval' });
+const approvalWait = (held: HeldWork): FoundWait => ({ ...heldWait(held), until: 'approval' });
 
-function uniqueByReason(blockers: Blocker[]): Blocker[] {
+function reportedBlocker({ kind: _kind, quote: _quote, nodes = [], ...blocker }: FoundBlocker): Blocker {
+  return { ...blocker, nodes: [...new Set(blocker.node === undefined ? nodes : [blocker.node, ...nodes])] };
+}
+
+const reportedWait = ({ on, because, until }: FoundWait): Wait => ({ on, because, ...(until && { until }) });
+
+function uniqueByReason(blockers: FoundBlocker[]): FoundBlocker[] {
   const seen = new Set<string>();
   return blockers.filter(({ because }) => !seen.has(because) && seen.add(because));
 }

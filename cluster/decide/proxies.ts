@@ -9,6 +9,7 @@ import {
   placements,
   type Facts,
   type PlanningRule,
+  type Reason,
   type Placement,
 } from './facts.ts';
 import { conditionOf, isRunning, mayRecover } from './placement.ts';
@@ -33,7 +34,9 @@ export const whileOnlyFormerApiServersServe: Block = (facts) => {
     !someApiServerServes(facts) &&
     formerControlPlanes(facts).some(({ containers }) => isRunning(conditionOf(containers['kube-apiserver'])));
   return ({ container }) =>
-    isCutOff && container !== undefined ? 'waiting for a healthy API server on a declared control plane' : undefined;
+    isCutOff && container !== undefined
+      ? { kind: 'no-api-server', because: 'waiting for a healthy API server on a declared control plane' }
+      : undefined;
 };
 
 /** Rolls out etcd-rivers to control planes, whose API servers need it, and to worker nodes if `on_workers` is set. */
@@ -70,27 +73,47 @@ export function untilOtherApiServersServe(facts: Facts): ReturnType<Block> {
   // while etcd can't be observed: an API server that looks unhealthy only because etcd is slow still needs its etcd-rivers.
   const etcdUnobservedReason =
     etcd.state === 'unobservable' && records.etcd.state === 'done'
-      ? `can't determine whether API servers need etcd-rivers now: ${etcd.because}`
+      ? {
+          kind: 'etcd-unobserved',
+          because: `can't determine whether API servers need etcd-rivers now: ${etcd.because}`,
+        }
       : undefined;
   return ({ node: { name } }) => {
     const recreating = proxies.find((one) => one.node.name !== name && isAwaitingRecreation(one));
-    if (recreating !== undefined) return `waiting for etcd-rivers on ${recreating.node.name} to be recreated`;
+    if (recreating !== undefined)
+      return {
+        kind: 'other-instance',
+        because: `waiting for etcd-rivers on ${recreating.node.name} to be recreated`,
+        nodes: [recreating.node.name],
+      };
     if (!servers.some((server) => server.node.name === name && ['healthy', 'silent'].includes(server.condition)))
       return etcdUnobservedReason;
     if (unobserved.length > 0)
-      return `${unobserved.join(', ')} can't be observed, and the API server on ${name} may be the only healthy one`;
+      return {
+        kind: 'control-plane-unobserved',
+        because: `${unobserved.join(', ')} can't be observed, and the API server on ${name} may be the only healthy one`,
+        nodes: unobserved,
+      };
     const unhealthy = describeUnhealthyElsewhere(name, [...servers, ...proxies]);
     return (
-      unhealthy &&
-      `${unhealthy}, and the API server on ${name} would lose its connection to etcd during the replacement`
+      unhealthy && {
+        ...unhealthy,
+        because: `${unhealthy.because}, and the API server on ${name} would lose its connection to etcd during the replacement`,
+      }
     );
   };
 }
 
 /** Describes the first unhealthy component on another node. */
-function describeUnhealthyElsewhere(name: string, candidates: Placement[]): string | undefined {
+function describeUnhealthyElsewhere(name: string, candidates: Placement[]): Reason | undefined {
   const unhealthy = candidates.find((one) => one.node.name !== name && one.condition !== 'healthy');
-  return unhealthy && `${unhealthy.component} on ${unhealthy.node.name} is not healthy`;
+  return (
+    unhealthy && {
+      kind: 'other-unhealthy',
+      because: `${unhealthy.component} on ${unhealthy.node.name} is not healthy`,
+      nodes: [unhealthy.node.name],
+    }
+  );
 }
 
 const isAwaitingRecreation = (one: Placement): boolean =>
@@ -105,6 +128,11 @@ export function whileEtcdRiversMayRecover(facts: Facts): ReturnType<Block> {
   return (one) => {
     if (!mayRecover(one)) return undefined;
     const unhealthy = describeUnhealthyElsewhere(one.node.name, all);
-    return unhealthy && `Docker is restarting etcd-rivers on ${one.node.name}, and ${unhealthy}`;
+    return (
+      unhealthy && {
+        ...unhealthy,
+        because: `Docker is restarting etcd-rivers on ${one.node.name}, and ${unhealthy.because}`,
+      }
+    );
   };
 }

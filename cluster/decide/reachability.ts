@@ -9,15 +9,18 @@ export const reachability: PlanningRule = ({ declaration, observation, setAside 
     ...declaration.nodes.flatMap(({ name }) => {
       const seen = observation.nodes[name];
       if (seen?.state === 'observed' || mayBePoweredOff({ declaration, observation }, name)) return [];
-      const { code, because, fix } = seen ?? notObserved(name);
+      const { code, kind = 'down', because, fix } = seen ?? notObserved(name);
       // Prefer the fix that comes with the error: if Docker is stopped or Vault is sealed, advice to bring the machine back is wrong.
       const advice =
         fix ?? (code === 'NodeUnreachable' ? `bring ${name} back, or take it out of the declaration` : undefined);
-      return [{ gate: 'node-unreachable', code, node: name, because, ...(advice !== undefined && { fix: advice }) }];
+      return [
+        { gate: 'node-unreachable', code, kind, node: name, because, ...(advice !== undefined && { fix: advice }) },
+      ];
     }),
-    ...setAside.map(({ node, component, code, because, fix }) => ({
+    ...setAside.map(({ step, node, component, code, because, fix }) => ({
       gate: 'step-failed',
       code,
+      kind: step,
       ...(node !== undefined && { node }),
       ...(component && { component }),
       because,

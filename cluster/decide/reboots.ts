@@ -123,7 +123,7 @@ function continueRebootDrain(
 ): PartialContribution {
   const { declaration, observation } = facts;
   if (observation.kubernetes.state !== 'observed')
-    return { waits: [{ on: `the reboot of ${name}`, because: kubernetesUnobservedReason }] };
+    return { waits: [{ on: `the reboot of ${name}`, kind: 'reboot-unobserved', because: kubernetesUnobservedReason }] };
   const runsEtcd = isControlPlane(declaration, name);
   const whyNot = blockedReason ?? (runsEtcd ? whyNotRebootControlPlane(facts, name) : undefined);
   const drain = decideDrain(facts, name, { limits: declaration.reboot, whyNot });
@@ -136,7 +136,7 @@ function continueRebootDrain(
     return { steps: [{ kind: 'reboot-node', targets: [target], disruption: 'restart' }] };
   }
   const { because } = drain;
-  if (drain.next === 'wait') return { waits: [{ on: `the reboot of ${name}`, because }] };
+  if (drain.next === 'wait') return { waits: [{ on: `the reboot of ${name}`, kind: 'reboot-drain', because }] };
   if (drain.next === 'evict') return { steps: [drainStep(name, because)] };
   return { steps: [{ kind: 'postpone-reboot', targets: [{ node: name, because }], disruption: 'none' }] };
 }
@@ -153,8 +153,14 @@ function awaitRebootedNode(facts: Facts, one: WantedReboot & { stage: 'rebooting
     };
   const seconds = secondsBetween(since, at);
   if (stage === 'rebooting')
-    return { waits: [{ on: name, because: `it was told to reboot ${seconds} s ago`, until: 'started' }] };
+    return {
+      waits: [{ on: name, kind: 'rebooting', because: `it was told to reboot ${seconds} s ago`, until: 'started' }],
+    };
   const because = `${name} was told to reboot ${Math.round(seconds / 60)} min ago, and ${isReady ? 'has not rebooted' : 'is not back'}`;
   const fix = `check the machine's console; to stop waiting for the machine: cke-client reboot cancel ${name}`;
-  return { blockers: [{ gate: 'reboot', code: 'NotHealthy', node: name, because, fix }] };
+  return {
+    blockers: [
+      { gate: 'reboot', code: 'NotHealthy', kind: isReady ? 'not-rebooted' : 'not-back', node: name, because, fix },
+    ],
+  };
 }

@@ -1,6 +1,5 @@
-import type { Wait } from '../plan.ts';
 import type { Block } from './blocks.ts';
-import { placements, type Facts, type HeldWork, type Placement } from './facts.ts';
+import { placements, type Facts, type FoundWait, type HeldWork, type Placement, type Reason } from './facts.ts';
 import { mayRecover } from './placement.ts';
 import { holdBack } from './rollout.ts';
 import { whyNotWithdrawn } from './withdrawal.ts';
@@ -13,7 +12,9 @@ export const untilEtcdRiversServes: Block =
   (facts) =>
   ({ node }) => {
     const [proxy] = placements(facts, 'etcd-rivers', [node]);
-    return proxy?.condition === 'healthy' ? undefined : `waiting for etcd-rivers on ${node.name}`;
+    return proxy?.condition === 'healthy'
+      ? undefined
+      : { kind: 'etcd-rivers', because: `waiting for etcd-rivers on ${node.name}` };
   };
 
 interface RecoveryInput {
@@ -26,7 +27,7 @@ interface RecoveryInput {
 interface Recovery {
   /** API servers that are not replaced yet. Each has an entry in `waits` or in `held`. */
   delayed: Placement[];
-  waits: Wait[];
+  waits: FoundWait[];
   held: HeldWork[];
 }
 
@@ -42,11 +43,11 @@ export function delayFailingApiServers(facts: Facts, { all, leftAlone, blockNewS
   const [first] = replaceable.toSorted((a, b) => restarts(b) - restarts(a));
   const recovery: Recovery = { delayed: [], waits: [], held: [] };
   for (const one of recovering) {
-    const { kind, because } = delayOf(facts, { one, first: first ?? one, all });
-    if (because === undefined) continue;
+    const { kind, reason } = delayOf(facts, { one, first: first ?? one, all });
+    if (reason === undefined) continue;
     recovery.delayed.push(one);
-    if (kind === 'wait') recovery.waits.push({ on: `kube-apiserver on ${one.node.name}`, because });
-    else recovery.held.push({ ...holdBack(one, because), gate: 'A-01' });
+    if (kind === 'wait') recovery.waits.push({ on: `kube-apiserver on ${one.node.name}`, ...reason });
+    else recovery.held.push({ ...holdBack(one, reason), gate: 'A-01' });
   }
   return recovery;
 }
@@ -59,10 +60,7 @@ interface DelayInput {
   all: Placement[];
 }
 
-function delayOf(
-  facts: Facts,
-  { one, first, all }: DelayInput,
-): { kind: 'wait' | 'hold'; because: string | undefined } {
+function delayOf(facts: Facts, { one, first, all }: DelayInput): { kind: 'wait' | 'hold'; reason: Reason | undefined } {
   const { name } = one.node;
   const isAnyHealthy = all.some(({ condition }) => condition === 'healthy');
   // A restart by Docker finishes without intervention, so it is reported as a wait and not as a blocker.
@@ -70,13 +68,23 @@ function delayOf(
   if (first !== one)
     return {
       kind,
-      because: `the API server on ${first.node.name} is replaced first; the API server on ${name} may still recover`,
+      reason: {
+        kind: 'api-server-first',
+        because: `the API server on ${first.node.name} is replaced first; the API server on ${name} may still recover`,
+        nodes: [first.node.name],
+      },
     };
   // No API server is healthy, so the endpoints can't be updated. Do not replace this API server yet: Docker is restarting it, and it
   // will probably be the first API server to become healthy again.
   if (kind === 'wait')
-    return { kind, because: `Docker is restarting the API server on ${name}, and no other is healthy` };
-  return { kind, because: isAnyHealthy ? whyNotWithdrawn(facts, name) : undefined };
+    return {
+      kind,
+      reason: {
+        kind: 'restarting',
+        because: `Docker is restarting the API server on ${name}, and no other is healthy`,
+      },
+    };
+  return { kind, reason: isAnyHealthy ? whyNotWithdrawn(facts, name) : undefined };
 }
 
 const restarts = ({ container }: Placement): number => container?.restarts ?? 0;

@@ -126,23 +126,24 @@ function continueRepair(facts: Facts, repair: WantedRepair, otherSteps: readonly
   if (record.command)
     return waitFor(
       machine,
+      'command',
       `a repair command began ${secondsBetween(record.command.at, at)} s ago; waiting for ${machine} to become healthy`,
     );
   const { repairPause } = records;
-  if (repairPause) return waitFor(machine, `${repairPause.by} paused repairs: ${repairPause.because}`);
+  if (repairPause) return waitFor(machine, 'paused', `${repairPause.by} paused repairs: ${repairPause.because}`);
   const isBusy = otherSteps.some((other) => nodesOf(other).includes(machine));
   const whyNot =
     whyRepairMustWait(facts, machine, record) ?? (isBusy ? `other work on ${machine} comes first` : undefined);
   const pendingDrain = drainFirst(facts, repair, whyNot);
   if (pendingDrain) return pendingDrain;
-  if (whyNot !== undefined) return waitFor(machine, whyNot);
+  if (whyNot !== undefined) return waitFor(machine, 'other-work', whyNot);
   const runs = isControlPlane(facts.declaration, machine) && { runs: 'etcd' as const };
   const target = { node: machine, because: reasonOf(repair), ...runs };
   return { steps: [{ kind: 'repair-machine', targets: [target], disruption: 'restart' }] };
 }
 
-const waitFor = (machine: string, because: string): PartialContribution => ({
-  waits: [{ on: `the repair of ${machine}`, because }],
+const waitFor = (machine: string, kind: string, because: string): PartialContribution => ({
+  waits: [{ on: `the repair of ${machine}`, kind: `repair-${kind}`, because }],
 });
 
 const reasonOf = ({ record, operation }: WantedRepair): string =>
@@ -163,15 +164,15 @@ function drainFirst(facts: Facts, repair: WantedRepair, whyNot: string | undefin
   const { machine, record, operation } = repair;
   if (operation.repair_steps[record.step]?.need_drain !== true || nodeNamed(declaration, machine) === undefined)
     return undefined;
-  if (observation.kubernetes.state !== 'observed') return waitFor(machine, kubernetesUnobservedReason);
+  if (observation.kubernetes.state !== 'observed') return waitFor(machine, 'unobserved', kubernetesUnobservedReason);
   const live = kubernetesNode(observation, machine);
   // Skip the drain if the node's machine is unreachable or its kubelet has long been down: the evicted pods would never terminate.
   if (live === undefined || !mayBeDrained(observation, live, observation.nodes[machine])) return undefined;
   const hasDrainBegun = observation.records.drains?.[machine] !== undefined;
-  if (whyNot !== undefined && !hasDrainBegun) return waitFor(machine, whyNot);
+  if (whyNot !== undefined && !hasDrainBegun) return waitFor(machine, 'other-work', whyNot);
   const drain = decideDrain(facts, machine, { limits: declaration.repair, whyNot });
   if (drain.next === 'machine') return undefined;
-  if (drain.next === 'wait') return waitFor(machine, drain.because);
+  if (drain.next === 'wait') return waitFor(machine, 'drain', drain.because);
   if (drain.next === 'give up') {
     const targets = [{ node: machine, because: drain.because }];
     return { steps: [{ kind: 'postpone-repair', targets, disruption: 'none' }] };

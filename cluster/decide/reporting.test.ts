@@ -80,6 +80,7 @@ describe('what an operator reads', () => {
     expect(decide(unreachable('worker-1')(converged())).blockers).toEqual([
       {
         gate: 'node-unreachable',
+        nodes: ['worker-1'],
         code: 'NodeUnreachable',
         node: 'worker-1',
         because: 'worker-1 does not answer',

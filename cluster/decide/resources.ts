@@ -1,6 +1,6 @@
 import { noApprovalAnswers, type PendingApproval } from '../approval.ts';
 import type { KubernetesNode } from '../observation.ts';
-import type { Blocker, Wait } from '../plan.ts';
+import type { Blocker } from '../plan.ts';
 import type { DeleteResources } from '../steps/object-steps.ts';
 import type { Step } from '../steps/step.ts';
 import type { ResourceFindings } from '../resources/user/findings.ts';
@@ -20,10 +20,16 @@ export const userResources: PlanningRule = (facts) => {
   if (findings === undefined) return nothing;
   const waitingWorkloads = findings.outdated.filter(({ key }) => isWorkload(key) && !areMostNodesReady(facts));
   const toApply = findings.outdated.filter((one) => !waitingWorkloads.includes(one));
-  const waits: Wait[] =
+  const waits =
     waitingWorkloads.length === 0
       ? []
-      : [{ on: describeFirstAndCount(waitingWorkloads), because: 'at least half of the nodes are not Ready yet' }];
+      : [
+          {
+            on: describeFirstAndCount(waitingWorkloads),
+            kind: 'nodes-not-ready',
+            because: 'at least half of the nodes are not Ready yet',
+          },
+        ];
   const steps: Step[] = toApply.length > 0 ? [applyResourcesStep(toApply)] : deleteResourcesSteps(facts, findings);
   return {
     ...nothing,

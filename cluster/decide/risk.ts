@@ -1,4 +1,5 @@
-import type { ApprovalSubject } from '../approval.ts';
+import type { HashedSubject } from '../approval.ts';
+import { canonicalJson } from '../canonical.ts';
 import { componentInfo, type Component } from '../components/component.ts';
 import { parseImageReference } from '../declaration/image-reference.ts';
 import type { ApprovalReason } from '../declaration/maintenance.ts';
@@ -8,11 +9,12 @@ import { machineAddress } from '../repair.ts';
 import type { ContainerTarget, Target } from '../steps/base.ts';
 import type { Step } from '../steps/step.ts';
 import { formerControlPlanes, imageOf, usableNode, type Facts } from './facts.ts';
+import { apiServerCiphers } from '../encryption/key-change.ts';
 
 /** A risk that a step carries. The approval policy may require an approval for the risk. */
 export interface Risk {
   risk: ApprovalReason;
-  subject: Omit<ApprovalSubject, 'revision'>;
+  subject: Omit<HashedSubject, 'revision'>;
   because: string;
   /** Who requested the step with a command; absent when the declaration caused it. */
   askedBy?: string;
@@ -30,7 +32,7 @@ export function risksOf(step: Step, target: Target | ContainerTarget, facts: Fac
     ...upgradeRisks(step, target, facts),
     ...rebootRisks(step, target, facts),
     ...repairRisks(step, target, facts),
-    ...outageRisks(step, target),
+    ...outageRisks(step, target, facts),
   ];
 }
 
@@ -105,10 +107,14 @@ function isNodeRemovalStep(step: Step): boolean {
   return nodeRemovalStepKinds.includes(step.kind);
 }
 
-function outageRisks({ kind, disruption }: Step, target: Target | ContainerTarget): Risk[] {
+function outageRisks({ kind, disruption }: Step, target: Target | ContainerTarget, { observation }: Facts): Risk[] {
   if (disruption !== 'outage') return [];
   const container = 'containerId' in target ? target.containerId?.slice(0, 12) : undefined;
-  const subject = { kind, target: target.node, from: container ?? 'as it is', to: target.because };
+  // The revision determines the new spec, except for the ciphers of an API server.
+  const { encryption } = observation.records;
+  const ciphers = kind === 'run-component' && encryption ? apiServerCiphers(encryption) : [];
+  const change = canonicalJson({ ciphers });
+  const subject = { kind, target: target.node, from: container ?? 'as it is', to: target.because, change };
   return [{ risk: 'outage', subject, because: `no other instance is available during this step; ${target.because}` }];
 }
 

@@ -1,9 +1,18 @@
-import type { Blocker, Wait } from '../plan.ts';
 import type { RunComponent, StartComponent } from '../steps/component-steps.ts';
 import type { Step } from '../steps/step.ts';
-import { nothing, type Contribution, type HeldWork, type Placement } from './facts.ts';
+import {
+  nothing,
+  type Contribution,
+  type FoundBlocker,
+  type FoundWait,
+  type HeldWork,
+  type Placement,
+  type Reason,
+  type SetAside,
+} from './facts.ts';
 import {
   hasWantedSpec,
+  healthQuote,
   isCrashingOrStuck,
   isRunning,
   keepsCrashing,
@@ -22,12 +31,12 @@ export interface RolloutLimits {
    */
   atLeast?: 0 | 1;
   /** Why a running container may not be replaced now. Does not apply to missing or stopped containers. */
-  blockReplacement?: (one: Placement) => string | undefined;
+  blockReplacement?: (one: Placement) => Reason | undefined;
   /**
    * Why the new spec must not be deployed on this node yet, even if the component is not running there. While the new spec is blocked, a
    * stopped container is started with its old spec.
    */
-  blockNewSpec?: (one: Placement) => string | undefined;
+  blockNewSpec?: (one: Placement) => Reason | undefined;
 }
 
 /**
@@ -85,7 +94,7 @@ export function rollOut(placements: Placement[], limits: RolloutLimits): Contrib
     waits: unready.filter((one) => !isCrashingOrStuck(one)).map(startUpWait),
     held: [
       ...replacements.held,
-      ...stuck.map((one) => holdBack(one, unproven ?? '')),
+      ...stuck.flatMap((one) => holdBackIf(one, unproven)),
       ...[...blocked].filter((one) => !shouldStart(one)).flatMap((one) => holdBackIf(one, limits.blockNewSpec?.(one))),
     ],
   };
@@ -123,21 +132,34 @@ const isUnready = ({ condition }: Placement): boolean => !['absent', 'stopped', 
  * Why the wanted spec must not be deployed to more nodes yet. There is a reason only if the spec is not healthy on any node, and has
  * failed or is still starting on some node. An unreachable node or a missing image does not count as a failure of the spec.
  */
-export function whyUnproven(placements: Placement[]): string | undefined {
+export function whyUnproven(placements: Placement[]): Reason | undefined {
   if (placements.some(isHealthyWithWantedSpec)) return undefined;
   const failed = placements.find(
     ({ failedStep }) => failedStep?.code === 'CrashLoop' || failedStep?.code === 'NotHealthy',
   );
-  if (failed?.failedStep) return failed.failedStep.because;
+  if (failed?.failedStep) return failedStepReason(failed.failedStep);
   const updated = placements.filter(hasWantedSpec);
   const crashing = updated.find((one) => isCrashingOrStuck(one) && isUnready(one));
-  if (crashing) return crashLoopBlocker(crashing).because;
+  if (crashing) {
+    const { gate: kind, because, quote } = crashLoopBlocker(crashing);
+    return { kind, because, quote, nodes: [crashing.node.name] };
+  }
   const [starting] = updated;
-  return starting && waitingForText(starting);
+  return starting && waitingFor(starting);
 }
 
-const waitingForText = (one: Placement): string =>
-  `waiting for ${one.component} on ${one.node.name}: ${describeContainerHealth(one)}`;
+/** A step that has failed, as the reason why other work waits. */
+export const failedStepReason = ({ node, because }: SetAside): Reason => ({
+  kind: 'step-failed',
+  because,
+  nodes: node === undefined ? [] : [node],
+});
+
+const waitingFor = (one: Placement): Reason => ({
+  kind: 'other-instance',
+  because: `waiting for ${one.component} on ${one.node.name}: ${describeContainerHealth(one)}`,
+  nodes: [one.node.name],
+});
 
 const isHealthyWithWantedSpec = (one: Placement): boolean => hasWantedSpec(one) && one.condition === 'healthy';
 
@@ -145,7 +167,7 @@ interface ReplacementInput extends RolloutLimits {
   placements: Placement[];
   /** Containers that are recreated before any running one, because they don't work anyway. */
   recreatedFirst: Placement[];
-  unproven: string | undefined;
+  unproven: Reason | undefined;
 }
 
 /**
@@ -171,7 +193,7 @@ function selectReplacements({
   const whyHeld = (one: Placement) =>
     (one.condition === 'failing' ? withHealth(one, blockNewSpec?.(one)) : blockReplacement?.(one)) ??
     unproven ??
-    (pendingCanary && waitingForText(pendingCanary));
+    (pendingCanary && waitingFor(pendingCanary));
   const replaceable = outdated
     .filter((one) => whyHeld(one) === undefined)
     .toSorted((a, b) => pausedLast(a, b) || Number(a.condition === 'healthy') - Number(b.condition === 'healthy'));
@@ -181,29 +203,35 @@ function selectReplacements({
     now: replaceable.slice(0, freeSlots),
     held: [
       ...outdated.flatMap((one) => holdBackIf(one, whyHeld(one))),
-      ...(freeSlots === 0 ? replaceable.flatMap((one) => holdBackIf(one, down[0] && waitingForText(down[0]))) : []),
+      ...(freeSlots === 0 ? replaceable.flatMap((one) => holdBackIf(one, down[0] && waitingFor(down[0]))) : []),
     ],
   };
 }
 
 /** Adds the container's fault to the reason why it is not replaced, because nothing else reports that fault. */
-const withHealth = (one: Placement, because: string | undefined): string | undefined =>
-  because && `${one.component} on ${one.node.name} is not healthy (${describeContainerHealth(one)}), but ${because}`;
+const withHealth = (one: Placement, reason: Reason | undefined): Reason | undefined =>
+  reason && {
+    ...reason,
+    because: `${one.component} on ${one.node.name} is not healthy (${describeContainerHealth(one)}), but ${reason.because}`,
+    quote: healthQuote(one),
+  };
 
-/** Returns a `HeldWork` entry that delays the component on this node, or an empty list if `because` is undefined. */
-export const holdBackIf = (one: Placement, because: string | undefined): HeldWork[] =>
-  because === undefined ? [] : [holdBack(one, because)];
+/** Returns a `HeldWork` entry that delays the component on this node, or an empty list if `reason` is undefined. */
+export const holdBackIf = (one: Placement, reason: Reason | undefined): HeldWork[] =>
+  reason === undefined ? [] : [holdBack(one, reason)];
 
-export function holdBack({ component, node }: Placement, because: string): HeldWork {
-  return { gate: 'rollout', node: node.name, component, because };
+export function holdBack({ component, node }: Placement, reason: Reason): HeldWork {
+  return { gate: 'rollout', node: node.name, component, ...reason };
 }
 
-function startUpWait(one: Placement): Wait {
-  return { on: `${one.component} on ${one.node.name}`, because: describeContainerHealth(one), until: 'started' };
+function startUpWait(one: Placement): FoundWait {
+  const { component, node } = one;
+  const reason = { kind: 'starting', because: describeContainerHealth(one), quote: healthQuote(one) };
+  return { on: `${component} on ${node.name}`, component, ...reason, until: 'started' };
 }
 
 /** The blocker for a component in a crash loop, with its last log line. */
-export function crashLoopBlocker(one: Placement): Blocker {
+export function crashLoopBlocker(one: Placement): FoundBlocker {
   const { container, node, component } = one;
   const lastLogLine = container?.lastLog?.at(-1);
   const isCrashing = container !== undefined && keepsCrashing(container);
@@ -216,6 +244,7 @@ export function crashLoopBlocker(one: Placement): Blocker {
     node: node.name,
     component,
     because: `${component} on ${node.name} ${symptom}${lastLogLine === undefined ? '' : `; its last log line: ${lastLogLine}`}`,
+    quote: [isCrashing ? '' : healthQuote(one), lastLogLine].join(' '),
     fix: isCrashing
       ? `look at docker logs ${component} on ${node.name}, correct the declaration, then: cke-client apply`
       : `look at docker logs ${component} on ${node.name}; if the machine was merely overloaded: cke-client reconcile`,

@@ -1,5 +1,4 @@
-import type { Blocker, Wait } from '../plan.ts';
-import type { Facts } from './facts.ts';
+import type { Facts, FoundBlocker, FoundWait } from './facts.ts';
 
 /** Up to this many blockers with the same reason are listed one by one. */
 const maxListedIndividually = 10;
@@ -11,16 +10,16 @@ const maxReasons = 50;
  * Merges blockers that have the same reason, because a failure on the first node of a rollout can block thousands of nodes. The merged
  * blocker reports the number of nodes and the first few node names.
  */
-export function mergeBlockersByReason(facts: Facts, blockers: Blocker[]): Blocker[] {
+export function mergeBlockersByReason(facts: Facts, blockers: FoundBlocker[]): FoundBlocker[] {
   if (blockers.length <= maxListedIndividually) return blockers;
   const mask = nodeAndNumberMasker(facts);
-  const groups = grouped(blockers, ({ gate, code, node, component, because }) =>
-    node === undefined ? because : mask([gate, code, component, because].join(' ')),
+  const groups = grouped(blockers, ({ gate, code, node, component, kind, quote = '' }, index) =>
+    node === undefined ? index : [gate, code, component, kind, mask(quote)].join(' '),
   ).map(([first, ...others]) => {
     if (others.length < maxListedIndividually) return [first, ...others];
     const names = others.flatMap(({ node = [] }) => node).slice(0, 3);
     const because = `${first.because}; the same on ${others.length} others, such as ${names.join(', ')}`;
-    return [{ ...first, because, others: others.length }];
+    return [{ ...first, because, nodes: [...(first.nodes ?? []), ...names], others: others.length }];
   });
   const omitted = groups.slice(maxReasons).flat();
   const [firstOmitted] = omitted;
@@ -34,10 +33,10 @@ export function mergeBlockersByReason(facts: Facts, blockers: Blocker[]): Blocke
 }
 
 /** Merges waits that have the same reason. The merged wait is the first wait, with "and N others" appended to the field `on`. */
-export function mergeWaitsByReason(facts: Facts, waits: Wait[]): Wait[] {
+export function mergeWaitsByReason(facts: Facts, waits: FoundWait[]): FoundWait[] {
   if (waits.length <= maxListedIndividually) return waits;
   const mask = nodeAndNumberMasker(facts);
-  return grouped(waits, ({ on, because, until }) => mask([until, on, because].join(' ')))
+  return grouped(waits, ({ kind, component, until, quote = '' }) => [kind, component, until, mask(quote)].join(' '))
     .slice(0, maxReasons)
     .flatMap(([first, ...others]) =>
       others.length < maxListedIndividually
@@ -46,7 +45,7 @@ export function mergeWaitsByReason(facts: Facts, waits: Wait[]): Wait[] {
     );
 }
 
-/** Normalises a text by masking node names and numbers, so that texts that differ only in these become equal. */
+/** Masks the node names and numbers in what another program said, so that quotes that differ only in these become equal. */
 function nodeAndNumberMasker({ declaration }: Facts): (text: string) => string {
   const names = new Set(declaration.nodes.map(({ name }) => name));
   return (text) =>
@@ -54,7 +53,7 @@ function nodeAndNumberMasker({ declaration }: Facts): (text: string) => string {
 }
 
 /** Groups the elements by reason. The groups are ordered by their first elements. */
-function grouped<T>(all: T[], reasonOf: (one: T) => string): [T, ...T[]][] {
+function grouped<T>(all: T[], reasonOf: (one: T, index: number) => string | number): [T, ...T[]][] {
   return [...Map.groupBy(all, reasonOf).values()].flatMap(([first, ...others]): [T, ...T[]][] =>
     first === undefined ? [] : [[first, ...others]],
   );

@@ -2,7 +2,16 @@ import { versionOfImage } from '../declaration/image-reference.ts';
 import { minorOf, parseVersion } from '../declaration/versions.ts';
 import type { Step } from '../steps/step.ts';
 import { apiServerPlacements } from './api-servers.ts';
-import { combine, imageOf, nothing, placements, type Contribution, type Facts, type Placement } from './facts.ts';
+import {
+  combine,
+  imageOf,
+  nothing,
+  placements,
+  type Contribution,
+  type Facts,
+  type Placement,
+  type Reason,
+} from './facts.ts';
 import { isRunning } from './placement.ts';
 import { holdBackIf } from './rollout.ts';
 import { componentVersionsIn, isOlderMinor, upgradedAfterApiServers } from './version-skew.ts';
@@ -22,7 +31,7 @@ export function withoutSkewedStarts(facts: Facts, steps: Step[]): Contribution {
       const nodes = facts.declaration.nodes.filter(({ name }) => names.has(name));
       const whySkewed = step.component === 'kube-apiserver' ? whyApiServerIsTooOld(facts) : whyComponentIsTooNew(facts);
       const held = placements(facts, step.component, nodes).flatMap((one) =>
-        holdBackIf(one, one.drift && whySkewed(one)),
+        holdBackIf(one, one.drift === undefined ? undefined : whySkewed(one)),
       );
       for (const { node } of held) names.delete(node);
       const targets = step.targets.filter(({ node }) => names.has(node));
@@ -47,19 +56,28 @@ const whyApiServerIsTooOld = (facts: Facts) => (server: Placement) => {
     (one) => upgradedAfterApiServers.includes(one.component) && isOlderMinor(version, parseVersion(one.version ?? '')),
   );
   return (
-    newer &&
-    `its version ${minorOf(version)} is older than ${newer.component} ${newer.version} on ${newer.node}, so it stays stopped until it is upgraded`
+    newer && {
+      kind: 'skew',
+      because: `its version ${minorOf(version)} is older than ${newer.component} ${newer.version} on ${newer.node}, so it stays stopped until it is upgraded`,
+      nodes: [newer.node],
+    }
   );
 };
 
 /** Why a stopped component must stay stopped: it has a newer minor version than an API server that runs or will be started. */
-function whyComponentIsTooNew(facts: Facts): (one: Placement) => string | undefined {
+function whyComponentIsTooNew(facts: Facts): (one: Placement) => Reason | undefined {
   const servers = apiServerPlacements(facts)
     .filter((one) => one.condition !== 'stopped' || whyApiServerIsTooOld(facts)(one) === undefined)
     .map((one) => ({ node: one.node.name, version: versionOf(facts, one) }));
   return (one) => {
     const version = versionOf(facts, one);
     const older = servers.find((server) => isOlderMinor(server.version, version));
-    return older && `${one.component} must not be newer than the API server on ${older.node}`;
+    return (
+      older && {
+        kind: 'older-api-server',
+        because: `${one.component} must not be newer than the API server on ${older.node}`,
+        nodes: [older.node],
+      }
+    );
   };
 }

@@ -78,10 +78,12 @@ function report({ declaration, observation }: Facts, workload: Workload, pod: Un
   const seconds = Math.min(
     ...[pod.since, nodeSince ?? pod.since].map((since) => secondsBetween(since, observation.at)),
   );
-  if (seconds < graceSeconds(pod)) return { ...nothing, waits: [{ on: workload.name, because, until: 'started' }] };
+  if (seconds < graceSeconds(pod))
+    return { ...nothing, waits: [{ on: workload.name, kind: workload.gate, because, until: 'started' }] };
   const { gate, trouble } = workload;
   const fix = fixFor(pod, workload, declaration.images);
-  return { ...nothing, blockers: [{ gate, code: 'NotHealthy', because: `${trouble}: ${because}`, fix }] };
+  const nodes = pod.node === undefined ? [] : [pod.node];
+  return { ...nothing, blockers: [{ gate, code: 'NotHealthy', nodes, because: `${trouble}: ${because}`, fix }] };
 }
 
 function describeUnreadyPod({ name, node, state, because }: UnreadyPod): string {

@@ -4,23 +4,23 @@ import { kubernetesNode } from '../view.ts';
 import type { Step } from '../steps/step.ts';
 import type { Target } from '../steps/base.ts';
 import { nextDrainStage } from './departing.ts';
-import { combine, imageOf, nothing, type Contribution, type Facts, type Placement } from './facts.ts';
+import { combine, imageOf, nothing, type Contribution, type Facts, type Placement, type Reason } from './facts.ts';
 import { isRunning, pausedLast } from './placement.ts';
 
 /** Returns a check that blocks the upgrade of a kubelet until its node is drained. The check returns the reason to wait, if any. */
-export function untilDrained(facts: Facts): (kubelet: Placement) => string | undefined {
+export function untilDrained(facts: Facts): (kubelet: Placement) => Reason | undefined {
   return (kubelet) => {
     if (!wantsDrain(facts, kubelet)) return undefined;
     return nextDrainStage(facts, kubelet.node.name) === undefined
       ? undefined
-      : `waiting for ${kubelet.node.name} to be drained`;
+      : { kind: 'not-drained', because: `waiting for ${kubelet.node.name} to be drained` };
   };
 }
 
 interface UpgradeDrainInput {
   kubelets: Placement[];
   /** Returns a reason, other than a pending drain, why a kubelet must not be replaced now. */
-  blockReplacement: (kubelet: Placement) => string | undefined;
+  blockReplacement: (kubelet: Placement) => Reason | undefined;
 }
 
 /**

@@ -68,7 +68,7 @@ export function judgeObservedUpgrade({ accepted, proposed, view }: ObservedUpgra
           `${names} can’t be observed, and may run a version that is too old; ` +
           `for the cause and a fix, run cke-client why ${unobserved[0]?.name}`,
       });
-    const because = whySkewTooLarge(to, running);
+    const because = whySkewTooLarge(to, running)?.because;
     if (because === undefined) return [];
     const want = `every control plane at ${minorOf({ ...to, minor: to.minor - 1 })} or later`;
     return versionSkewProblem(versionPath, to, { want, hint: `${because}; wait until the previous upgrade is done` });

@@ -3,6 +3,7 @@ import { imageFromSpecLabel } from '../components/image-from-label.ts';
 import { parseImageReference } from '../declaration/image-reference.ts';
 import { minorOf, parseVersion, type Version } from '../declaration/versions.ts';
 import type { Observation } from '../observation.ts';
+import type { Reason } from './facts.ts';
 
 /**
  * How many minors a Kubernetes component may be behind the newest API server (S-01, S-02), and how many an etcd member may be behind the
@@ -61,13 +62,13 @@ export function componentVersionsIn(
  * if there is no such component. Only components with the same major version as `to` are compared, which keeps Kubernetes (1.x) and etcd
  * (3.x) apart. Images without a version in their tag are skipped.
  */
-export function whySkewTooLarge(to: Version, running: ComponentVersion[]): string | undefined {
+export function whySkewTooLarge(to: Version, running: ComponentVersion[]): Reason | undefined {
   for (const { node, component, version } of running) {
     const current = parseVersion(version ?? '');
     const allowed = maxMinorsBehind[component];
     if (current === undefined || current.major !== to.major || to.minor - current.minor <= allowed) continue;
     const distance = `${to.minor - current.minor} minors behind ${minorOf(to)}, and at most ${allowed} are allowed`;
-    return `${component} on ${node} runs ${version}: it would be ${distance}`;
+    return { kind: 'skew', because: `${component} on ${node} runs ${version}: it would be ${distance}`, nodes: [node] };
   }
   return undefined;
 }

@@ -7,7 +7,11 @@ import type { Verdict } from './verdict.ts';
 export function noCorruption({ members }: Pick<ObservedEtcd, 'members'>): Verdict {
   const corrupt = members.filter(({ alarms }) => alarms.includes('CORRUPT'));
   if (corrupt.length === 0) return allowed;
-  return refused('I-15', `etcd says that the data of ${corrupt.map(memberLabel).join(', ')} are corrupt`);
+  return refused(
+    'I-15',
+    `etcd says that the data of ${corrupt.map(memberLabel).join(', ')} are corrupt`,
+    corrupt.map(memberLabel),
+  );
 }
 
 /**
@@ -23,7 +27,7 @@ export function noAlarmOrUpgrade({ members }: Pick<ObservedEtcd, 'members'>, sta
   const alarmed = members.filter(({ alarms }) => alarms.length > 0);
   if (alarmed.length > 0) {
     const list = alarmed.map((member) => `${memberLabel(member)}: ${member.alarms.join(', ')}`).join('; ');
-    return refused('I-15', `etcd has raised alarms (${list})`);
+    return refused('I-15', `etcd has raised alarms (${list})`, alarmed.map(memberLabel));
   }
   const synced = members.filter(({ sync }) => sync === 'synced');
   const voters = members.filter(({ role }) => role === 'voter');
@@ -35,6 +39,10 @@ export function noAlarmOrUpgrade({ members }: Pick<ObservedEtcd, 'members'>, sta
     return refused('I-15', `the members run different versions (${versions.join(', ')}): an upgrade is under way`);
   const withoutVersion = synced.filter(({ version }) => version === undefined);
   if (withoutVersion.length > 0)
-    return unknown('I-15', `cannot observe the version of ${withoutVersion.map(memberLabel).join(', ')}`);
+    return unknown(
+      'I-15',
+      `cannot observe the version of ${withoutVersion.map(memberLabel).join(', ')}`,
+      withoutVersion.map(memberLabel),
+    );
   return allowed;
 }

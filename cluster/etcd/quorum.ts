@@ -58,7 +58,7 @@ export function hasSyncedVoters({ rule, voters, needed, when, otherwise }: Synce
   if (synced >= needed) return allowed;
   const explanation = `${when}, ${synced} of ${total} voters are known to be in sync and ${needed} are needed, else ${otherwise}`;
   if (synced + unobserved.length >= needed)
-    return unknown(rule, `cannot observe ${unobserved.join(', ')}: ${explanation}`);
+    return unknown(rule, `cannot observe ${unobserved.join(', ')}: ${explanation}`, unobserved);
   return refusedForNow(rule, explanation);
 }
 

@@ -40,10 +40,10 @@ async function previewPlan(cluster: string, declaration: string, observation: Ob
 
 /** What `plan --out` saves for a declaration text, if the cluster is converged at planning time. */
 async function savedPlanOf(cluster: string, declaration: string): Promise<PlannedChange> {
-  const { plan, revision } = await previewPlan(cluster, declaration, originalObservation);
-  const identity = planIdentityOf({ plan, observation: originalObservation, revision, text: declaration });
+  const preview = await previewPlan(cluster, declaration, originalObservation);
+  const identity = planIdentityOf({ ...preview, observation: originalObservation, text: declaration });
   const rest = { version: 1, madeAt: new Date().toISOString(), by: 'alice' } as const;
-  return { ...rest, cluster, declaration, revision, identity };
+  return { ...rest, cluster, declaration, revision: preview.revision, identity };
 }
 
 /** Tries to accept a saved plan, and returns the latest accepted revision afterwards. */
