@@ -26,7 +26,7 @@ test('a CertificateSigningRequest that awaits its certificate wakes the clusterâ
   const because = 'CertificateSigningRequest alice awaits its certificate';
   const { environment, ended } = startWatch({
     watchSigningRequests: async ({ alarms }) => alarms.raise({ key: because, because }),
-    wake: async (...args) => woken.resolve(args),
+    wake: async (cluster, reason) => woken.resolve([cluster, reason]),
   });
   expect(await woken.promise).toEqual(['prod', because]);
   environment.cancel();

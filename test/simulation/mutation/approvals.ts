@@ -24,8 +24,8 @@ export const approvalMutants: Mutant[] = caughtByUpgradeSchedules([
     'an answer applies only to the target that it was given for',
     {
       file: 'cluster/approval.ts',
-      find: 'canonicalJson({ kind, target, from, to, revision })',
-      put: "canonicalJson({ kind, target: target !== '', from, to, revision })",
+      find: 'canonicalJson({ kind, target, from, to: change ?? to, revision })',
+      put: "canonicalJson({ kind, target: target !== '', from, to: change ?? to, revision })",
     },
   ],
   [
@@ -33,8 +33,8 @@ export const approvalMutants: Mutant[] = caughtByUpgradeSchedules([
     'an answer for another revision does not count',
     {
       file: 'cluster/approval.ts',
-      find: 'canonicalJson({ kind, target, from, to, revision })',
-      put: 'canonicalJson({ kind, target, from, to, revision: revision > 0 })',
+      find: 'canonicalJson({ kind, target, from, to: change ?? to, revision })',
+      put: 'canonicalJson({ kind, target, from, to: change ?? to, revision: revision > 0 })',
     },
   ],
   [

@@ -20,14 +20,14 @@ export const versionMutants: Mutant[] = caughtByUpgradeSchedules([
     {
       file: apiServers,
       after: 'export function untilApiServersAreDone',
-      find: 'if (unfinished) return',
-      put: 'if (!drift) return',
+      find: 'if (unfinished)',
+      put: 'if (unfinished && !one.drift)',
     },
   ],
   [
     'S-02',
     'a missing component is not created with a newer minor than an API server',
-    { file: apiServers, find: 'if (olderServer) return', put: 'if (olderServer?.component === "etcd") return' },
+    { file: apiServers, find: 'if (olderServer)', put: 'if (olderServer?.component === "etcd")' },
   ],
   [
     'S-02',
