@@ -14,14 +14,15 @@ export type RebootNodeInput = RebootNodeRequest & { carried?: RebootProgress };
 export async function rebootNode({ carried, ...order }: RebootNodeInput): Promise<RebootProgress> {
   const { cluster, node, by } = order;
   const state: RebootProgress = carried ?? { stage: 'asking', because: `${by} asked` };
-  wf.setHandler(rebootProgress, () => state);
-  const outcome = await trackMachineRequest(state, {
+  await trackMachineRequest(state, {
     cluster,
+    query: rebootProgress,
     what: `reboot of ${node}`,
     ask: { run: () => generalActivities.askForReboot(order), because: `${by} wants ${node} rebooted` },
     checkProgress: () => generalActivities.lookAtReboot({ cluster, node }),
     isOver: (stage) => stage === 'done',
     cancel: () => generalActivities.cancelReboot({ cluster, node }),
+    nextRun: () => wf.continueAsNew<typeof rebootNode>({ ...order, carried: state }),
   });
-  return outcome === 'over' ? state : wf.continueAsNew<typeof rebootNode>({ ...order, carried: state });
+  return state;
 }

@@ -18,9 +18,9 @@ const finalStages: readonly RepairProgress['stage'][] = ['succeeded', 'failed', 
 export async function repairNode({ carried, ...order }: RepairNodeInput): Promise<RepairProgress> {
   const { cluster, machine, by, operation } = order;
   const state: RepairProgress = carried ?? { stage: 'asking', because: `${by} asked` };
-  wf.setHandler(repairProgress, () => state);
-  const outcome = await trackMachineRequest(state, {
+  await trackMachineRequest(state, {
     cluster,
+    query: repairProgress,
     what: `repair of ${machine}`,
     ask: {
       run: () => generalActivities.askForRepair(order),
@@ -29,6 +29,7 @@ export async function repairNode({ carried, ...order }: RepairNodeInput): Promis
     checkProgress: () => generalActivities.lookAtRepair({ cluster, machine }),
     isOver: (stage) => finalStages.includes(stage),
     cancel: () => generalActivities.cancelRepair({ cluster, machine, by }),
+    nextRun: () => wf.continueAsNew<typeof repairNode>({ ...order, carried: state }),
   });
-  return outcome === 'over' ? state : wf.continueAsNew<typeof repairNode>({ ...order, carried: state });
+  return state;
 }

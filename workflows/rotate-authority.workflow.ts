@@ -5,16 +5,12 @@ import { lookAtRotation } from './campaigns/rotation-check.ts';
 import { directRotation, rotationProgress } from './contracts.ts';
 import type { RotateAuthority, RotationProgress } from './contracts.ts';
 import { describeRotation } from './details.ts';
-import { complaintOfFailure } from './failures.ts';
+import { publishProgress, runLongRequest } from './long-request.ts';
 import { generalActivities, rotationActivities } from './proxies.ts';
 import { secondsUntilNextCheck } from './polling-intervals.ts';
 import { wakeEntity } from './wake.ts';
-import { showDetails } from './show-details.ts';
 
-const pauseSeconds = 5;
-
-/** Number of checks before the workflow continues as new, which keeps its history short. */
-const checksPerRun = 200;
+const approvalPause = { seconds: 5, waitsFor: 'approval by another person' };
 
 /** `carried` is set when the workflow continues as new. It holds the new issuer's name (`to`) and the progress so far. */
 export type RotateAuthorityInput = RotateAuthority & { carried?: { to: string; progress: RotationProgress } };
@@ -32,106 +28,62 @@ export async function rotateAuthority({ carried, ...input }: RotateAuthorityInpu
   const state: RotationProgress = carried?.progress ?? { stage: 'beginning', missing: [], more: 0 };
   // `to` names the new issuer, and must be unique: container specs refer to issuers by name, so a reused name would leave them unchanged.
   const to = carried?.to ?? `${of === tokenSigner ? 'key' : 'root'}-${wf.uuid4().slice(0, 8)}`;
+  const report = publishProgress(rotationProgress, state, () => describeRotation(ref, state));
+  const reportWait = (because: string) => report({ missing: [because], more: 0 });
   let updateCount = 0;
-  const reportProgress = (next: Partial<RotationProgress>) => {
-    Object.assign(state, next);
-    showDetails(describeRotation(ref, state));
-  };
-  wf.setHandler(rotationProgress, () => state);
   wf.setHandler(directRotation, async (instructions) => {
-    reportProgress(progressOfRotation(await rotationActivities.directRotation({ ...ref, ...instructions })));
+    report(progressOfRotation(await rotationActivities.directRotation({ ...ref, ...instructions })));
     updateCount += 1;
     return state;
   });
-  reportProgress({});
-  if (state.stage === 'beginning') {
-    if (
-      wf.patched('another person approves rotations') &&
-      !(await waitForApproval({ ...ref, to, by: wish.by }, reportProgress))
-    )
-      return wf.continueAsNew<typeof rotateAuthority>({ ...input, carried: { to, progress: state } });
-    const begin = () => rotationActivities.beginRotation({ ...ref, ...wish, to });
-    reportProgress(
-      progressOfRotation(await retryUntilDone(begin, (because) => reportProgress({ missing: [because], more: 0 }))),
-    );
-    await wakeEntity(cluster, `${wish.by} rotates ${of}`);
-  }
-  for (let checks = 0; checks < checksPerRun; checks += 1) {
-    const startedAt = Date.now();
-    const result = await tryOrReport(
-      () => lookAtRotation(ref, { activities: rotationActivities, wake }),
-      (because) => reportProgress({ missing: [because], more: 0 }),
-    );
-    if (result?.state === 'over') {
-      reportProgress({ stage: 'done', missing: [], more: 0 });
-      return state;
-    }
-    if (result)
-      reportProgress({
-        ...(result.rotation && progressOfRotation(result.rotation)),
-        missing: result.missing,
-        more: result.more,
-      });
-    const updatesBeforePause = updateCount;
-    // The pause grows with the check's duration, which reflects the cluster's size. After a failed check, the pause is fixed.
-    const pause = result ? secondsUntilNextCheck(Date.now() - startedAt) : pauseSeconds;
-    if (result?.state !== 'complete')
-      await wf.condition(() => updateCount > updatesBeforePause, pause * 1000, {
-        summary: 'waiting for reconciliation',
-      });
-  }
-  await wf.condition(wf.allHandlersFinished);
-  return wf.continueAsNew<typeof rotateAuthority>({ ...input, carried: { to, progress: state } });
+  const isApproved = approvalCheck({ ...ref, to, by: wish.by }, reportWait);
+  await runLongRequest({
+    isRecorded: state.stage !== 'beginning',
+    async record() {
+      if (wf.patched('another person approves rotations') && !(await isApproved())) return approvalPause;
+      report(progressOfRotation(await rotationActivities.beginRotation({ ...ref, ...wish, to })));
+      await wake(`${wish.by} rotates ${of}`);
+      return 'done';
+    },
+    async check() {
+      const startedAt = Date.now();
+      const result = await lookAtRotation(ref, { activities: rotationActivities, wake });
+      if (result.state === 'over') return 'done';
+      const { rotation, missing, more } = result;
+      report({ ...(rotation && progressOfRotation(rotation)), missing, more });
+      // The pause grows with the check's duration, which reflects the cluster's size.
+      return { seconds: result.state === 'complete' ? 0 : secondsUntilNextCheck(Date.now() - startedAt) };
+    },
+    reportFailure: reportWait,
+    nextRun: () => wf.continueAsNew<typeof rotateAuthority>({ ...input, carried: { to, progress: state } }),
+    instructionCount: () => updateCount,
+  });
+  report({ stage: 'done', missing: [], more: 0 });
+  return state;
 }
 
 /**
- * Waits until another person approves the rotation, if the declaration requires approval. Returns false if the workflow's history has
- * become long; the caller must then continue as new.
+ * Returns a function that checks whether another person has approved the rotation, if the declaration requires approval. The first
+ * refusal wakes the cluster's workflow, which asks for the approval. Once the rotation is approved, no further activity runs.
  */
-async function waitForApproval(
+function approvalCheck(
   request: RotationRef & { to: string; by: string },
-  reportProgress: (next: Partial<RotationProgress>) => void,
-): Promise<boolean> {
-  for (let checks = 0; checks < checksPerRun; checks += 1) {
-    const missing = await generalActivities.missingForRotation(request);
-    if (missing === undefined) return true;
-    reportProgress({ missing: [missing], more: 0 });
-    if (checks === 0) await wakeEntity(request.cluster, `${request.by} wants to rotate ${request.of}`);
-    await wf.sleep(pauseSeconds * 1000, { summary: 'waiting for approval by another person' });
-  }
-  return false;
+  reportWait: (because: string) => void,
+): () => Promise<boolean> {
+  let approval: 'not asked for' | 'asked for' | 'given' = 'not asked for';
+  return async () => {
+    const missing = approval === 'given' ? undefined : await generalActivities.missingForRotation(request);
+    if (missing === undefined) {
+      approval = 'given';
+      return true;
+    }
+    reportWait(missing);
+    if (approval === 'not asked for') await wakeEntity(request.cluster, `${request.by} wants to rotate ${request.of}`);
+    approval = 'asked for';
+    return false;
+  };
 }
 
 function progressOfRotation({ stage, from, to, direction }: Rotation): Partial<RotationProgress> {
   return { stage, from, to, direction, missing: [], more: 0 };
-}
-
-/** Runs `action`. A failure is reported instead of thrown, so the rotation keeps running and the next check tries again. */
-async function tryOrReport<T>(
-  action: () => Promise<T>,
-  reportFailure: (because: string) => void,
-): Promise<T | undefined> {
-  try {
-    return await action();
-  } catch (error) {
-    if (wf.CancellationScope.current().consideredCancelled) throw error;
-    const { message, fix } = complaintOfFailure(error);
-    reportFailure(fix === undefined ? message : `${message} (${fix})`);
-    return undefined;
-  }
-}
-
-/** Retries `action` until it succeeds or fails with a non-retryable error. */
-async function retryUntilDone<T>(action: () => Promise<T>, reportFailure: (because: string) => void): Promise<T> {
-  for (;;) {
-    try {
-      return await action();
-    } catch (error) {
-      if (wf.CancellationScope.current().consideredCancelled) throw error;
-      const { message, remedy } = complaintOfFailure(error);
-      if (remedy === 'never') throw error;
-      reportFailure(message);
-      await wf.sleep(pauseSeconds * 1000, { summary: 'the rotation can’t begin yet' });
-    }
-  }
 }

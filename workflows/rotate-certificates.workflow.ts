@@ -1,13 +1,10 @@
 import * as wf from '@temporalio/workflow';
 import { renewalProgress, type RotateCertificates, type RenewalProgress } from './contracts.ts';
+import { publishProgress, runLongRequest } from './long-request.ts';
 import { secondsUntilNextCheck } from './polling-intervals.ts';
 import { generalActivities } from './proxies.ts';
 import { wakeEntity } from './wake.ts';
 import { inMarkdown } from '../cluster/foreign-text.ts';
-import { showDetails } from './show-details.ts';
-
-/** Number of checks before the workflow continues as new, which keeps its history short. */
-const checksPerRun = 200;
 
 /** `carried` is the progress of the previous run, passed on by continue-as-new. */
 export type RotateCertificatesInput = RotateCertificates & { carried?: RenewalProgress };
@@ -23,25 +20,29 @@ export async function rotateCertificates({ carried, ...input }: RotateCertificat
   const scope = { ...(kind && { kind }), ...(node !== undefined && { node }) };
   const what = `${kind ?? 'all'} certificates${node === undefined ? '' : ` of ${node}`}`;
   const state: RenewalProgress = carried ?? { stage: 'asking', because: `${by} asked` };
-  wf.setHandler(renewalProgress, () => state);
-  const reportProgress = (next: RenewalProgress) => {
-    Object.assign(state, next);
-    showDetails(inMarkdown`**${cluster}**: rotate ${what} · ${state.stage}: ${state.because}`);
-  };
-  reportProgress(state);
-  if (state.generation === undefined) {
-    const { firstExecutionRunId: id } = wf.workflowInfo();
-    const { generation } = await generalActivities.askForRenewal({ cluster, by, id, ...scope });
-    reportProgress({ stage: 'reconciling', because: 'the request is recorded', generation });
-    await wakeEntity(cluster, `${by} rotates ${what}`);
-  }
-  const { generation = 1 } = state;
-  for (let checks = 0; checks < checksPerRun; checks += 1) {
-    const startedAt = Date.now();
-    const result = await generalActivities.lookAtRenewal({ cluster, generation, ...scope });
-    reportProgress({ ...state, stage: result.state === 'done' ? 'done' : 'reconciling', because: result.because });
-    if (result.state === 'done') return state;
-    await wf.sleep(secondsUntilNextCheck(Date.now() - startedAt) * 1000, { summary: 'waiting for reconciliation' });
-  }
-  return wf.continueAsNew<typeof rotateCertificates>({ ...input, carried: state });
+  const report = publishProgress(
+    renewalProgress,
+    state,
+    () => inMarkdown`**${cluster}**: rotate ${what} · ${state.stage}: ${state.because}`,
+  );
+  await runLongRequest({
+    isRecorded: state.generation !== undefined,
+    async record() {
+      const { firstExecutionRunId: id } = wf.workflowInfo();
+      const { generation } = await generalActivities.askForRenewal({ cluster, by, id, ...scope });
+      report({ stage: 'reconciling', because: 'the request is recorded', generation });
+      await wakeEntity(cluster, `${by} rotates ${what}`);
+      return 'done';
+    },
+    async check() {
+      const startedAt = Date.now();
+      const { generation = 1 } = state;
+      const result = await generalActivities.lookAtRenewal({ cluster, generation, ...scope });
+      report({ stage: result.state === 'done' ? 'done' : 'reconciling', because: result.because });
+      return result.state === 'done' ? 'done' : { seconds: secondsUntilNextCheck(Date.now() - startedAt) };
+    },
+    reportFailure: (because) => report({ because }),
+    nextRun: () => wf.continueAsNew<typeof rotateCertificates>({ ...input, carried: state }),
+  });
+  return state;
 }
