@@ -1,16 +1,14 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ApplicationFailure, type Client, type WorkflowHandle } from '@temporalio/client';
-import type { ServerOutcome } from '../activities/contracts/access.ts';
-import type { InventoryOrder, TemplateOrder } from '../activities/contracts/inventory.ts';
-import type { FileCheck, SurvivorsQuery } from '../activities/contracts/operations.ts';
-import type { CertificatesView, CertificateScope } from '../cluster/certificates/view.ts';
-import type { Survivor } from '../cluster/etcd/recovery.ts';
-import type { EtcdUser } from '../cluster/etcd/user.ts';
-import type { InventoryRun } from '../cluster/inventory/inventory-run.ts';
-import type { PlanPreview } from '../cluster/saved-plan.ts';
-import type { ClusterView } from '../cluster/view.ts';
-import { type WriteForPersonInput, searchAttributes, taskQueue } from '../workflows/contracts.ts';
+import {
+  startOptions,
+  workflowTable,
+  type CallType,
+  type InputOf,
+  type ResultOf,
+  type WorkflowOf,
+} from '../workflows/table.ts';
 import { decryptActivityFailures } from './decrypt-failures.ts';
 import { type Retry, retriesOf } from './retries.ts';
 import { requireWorker, noWorker } from './temporal.ts';
@@ -21,100 +19,45 @@ const STUCK_CHECK_AFTER_MS = 10_000;
 const TIMEOUT_MS = 120_000;
 
 /** Computes the plan for the declaration `text`, or for the accepted declaration if `text` is absent. Changes nothing. */
-export async function askPlan(client: Client, input: { cluster: string; text?: string }): Promise<PlanPreview> {
-  return runWorkflow<PlanPreview>(client, { type: 'planWorkflow', id: `cluster/${input.cluster}/plan`, input });
-}
+export const askPlan = callerOf('planWorkflow');
 
 /** Previews an inventory run, which derives the declared nodes from the machine inventory. Changes nothing. */
-export async function askInventoryPlan(client: Client, input: InventoryOrder): Promise<InventoryRun> {
-  return runWorkflow<InventoryRun>(client, {
-    type: 'planFromInventory',
-    id: `cluster/${input.cluster}/inventory/plan`,
-    input,
-  });
-}
+export const askInventoryPlan = callerOf('planFromInventory');
 
 /** Like `askInventoryPlan`, but uses the given template instead of the stored template. Changes nothing. */
-export async function askTemplatePlan(client: Client, input: TemplateOrder): Promise<InventoryRun> {
-  return runWorkflow<InventoryRun>(client, {
-    type: 'planFromTemplate',
-    id: `cluster/${input.cluster}/inventory/plan`,
-    input,
-  });
-}
+export const askTemplatePlan = callerOf('planFromTemplate');
 
 /** Observes every node. Changes nothing. */
-export async function askView(client: Client, cluster: string): Promise<ClusterView> {
-  return runWorkflow<ClusterView>(client, {
-    type: 'observeWorkflow',
-    id: `cluster/${cluster}/observe`,
-    input: { cluster },
-  });
-}
+export const askView = (client: Client, cluster: string) => runWorkflow(client, 'observeWorkflow', { cluster });
 
 /** Lists the certificates on the nodes. Changes nothing. */
-export async function askCertificates(
-  client: Client,
-  input: { cluster: string } & CertificateScope,
-): Promise<CertificatesView> {
-  return runWorkflow<CertificatesView>(client, {
-    type: 'certificatesWorkflow',
-    id: `cluster/${input.cluster}/certificates/list`,
-    input,
-  });
-}
+export const askCertificates = callerOf('certificatesWorkflow');
 
 /** Compares the files on the nodes with the files that were installed there. */
-export async function askFileCheck(client: Client, input: { cluster: string; node?: string }): Promise<FileCheck[]> {
-  return runWorkflow<FileCheck[]>(client, {
-    type: 'checkFilesWorkflow',
-    id: `cluster/${input.cluster}/certificates/check`,
-    input,
-  });
-}
+export const askFileCheck = callerOf('checkFilesWorkflow');
 
 /** Adds a new SSH key on every server, or removes the old key. Returns the result for each server. */
-export async function askSshKeyChange(
-  client: Client,
-  input: { cluster: string; change: 'authorise' | 'withdraw' },
-): Promise<ServerOutcome[]> {
-  return runWorkflow<ServerOutcome[]>(client, {
-    type: 'sshKeyWorkflow',
-    id: `cluster/${input.cluster}/ssh-key`,
-    input,
-  });
-}
+export const askSshKeyChange = callerOf('sshKeyWorkflow');
 
 /** Creates a user of the cluster's etcd, or completes an interrupted attempt. */
-export async function askForEtcdUser(client: Client, input: { cluster: string } & EtcdUser): Promise<void> {
-  await runWorkflow<void>(client, { type: 'etcdUserWorkflow', id: `cluster/${input.cluster}/etcd-user`, input });
-}
+export const askForEtcdUser = callerOf('etcdUserWorkflow');
 
 /** Reports which data each etcd member still has after a loss of quorum. Changes nothing. */
-export async function askSurvivors(client: Client, input: SurvivorsQuery): Promise<Survivor[]> {
-  return runWorkflow<Survivor[]>(client, {
-    type: 'survivorsWorkflow',
-    id: `cluster/${input.cluster}/survivors`,
-    input,
-  });
-}
+export const askSurvivors = callerOf('survivorsWorkflow');
 
 /** Asks the Temporal worker to write to the management etcd on a person's behalf. If a declaration is written, returns its revision. */
-export async function askToWrite<Result = void>(client: Client, input: WriteForPersonInput): Promise<Result> {
-  return runWorkflow<Result>(client, { type: 'writeForPerson', id: `cluster/${input.cluster}/write`, input });
+export const askToWrite = callerOf('writeForPerson');
+
+function callerOf<T extends CallType>(type: T) {
+  return (client: Client, input: InputOf<T>): Promise<ResultOf<T>> => runWorkflow(client, type, input);
 }
 
-async function runWorkflow<T>(
-  client: Client,
-  request: { type: string; id: string; input: { cluster: string } },
-): Promise<T> {
+async function runWorkflow<T extends CallType>(client: Client, type: T, input: InputOf<T>): Promise<ResultOf<T>> {
   await requireWorker(client);
-  const handle = await client.workflow.start<(input: { cluster: string }) => Promise<T>>(request.type, {
-    workflowId: `${request.id}/${randomUUID().slice(0, 8)}`,
-    taskQueue,
-    args: [request.input],
+  const handle = await client.workflow.start<WorkflowOf<T>>(type, {
+    ...startOptions(input),
+    workflowId: `cluster/${input.cluster}/${workflowTable[type].path}/${randomUUID().slice(0, 8)}`,
     workflowExecutionTimeout: TIMEOUT_MS,
-    typedSearchAttributes: [{ key: searchAttributes.cluster, value: request.input.cluster }],
   });
   const result = client.connection.withDeadline(Date.now() + TIMEOUT_MS, () => handle.result());
   await Promise.race([result.catch(() => undefined), sleep(STUCK_CHECK_AFTER_MS, undefined, { ref: false })]);

@@ -1,40 +1,30 @@
 import { WorkflowNotFoundError, type Client, type WorkflowHandleWithFirstExecutionRunId } from '@temporalio/client';
-import { searchAttributes, taskQueue } from '../workflows/contracts.ts';
-import { inMarkdown, type Markdown } from '../cluster/foreign-text.ts';
+import {
+  fixedRow,
+  startOptions,
+  type FixedType,
+  type IdArguments,
+  type InputOf,
+  type WorkflowOf,
+} from '../workflows/table.ts';
 
-/** A campaign is a workflow that carries out one request of an operator, such as a reboot, a backup or a certificate rotation. */
-interface StartCampaignOptions<Input> {
-  cluster: string;
-  workflowId: string;
-  input: Input;
-  /** One line for the Web UI. */
-  summary: string;
-  /** Explains this kind of campaign in the Web UI. */
-  details?: Markdown;
-  /**
-   * What to do if a campaign with this id is already running: `found` (the default) reuses it, and `replaced` terminates it.
-   * Use `replaced` for a campaign that records its request only once, at its start. The earlier campaign may still be running
-   * after its reboot or repair has ended. Reusing that campaign would leave the new request unrecorded.
-   */
-  earlier?: 'found' | 'replaced';
-}
+export type CampaignHandle<T extends FixedType> = WorkflowHandleWithFirstExecutionRunId<WorkflowOf<T>>;
 
-export type CampaignHandle<Input, Result> = WorkflowHandleWithFirstExecutionRunId<(input: Input) => Promise<Result>>;
-
-/** Starts a campaign. If a campaign with the same id is already running, `earlier` decides whether it is reused or replaced. */
-export function startCampaign<Input, Result>(
+/**
+ * Starts a campaign: a workflow that carries out one request of an operator, such as a reboot, a backup or a certificate rotation. If a
+ * campaign with the same id is already running, `earlier` in the table of workflows decides whether it is reused or replaced.
+ */
+export function startCampaign<T extends FixedType>(
   client: Client,
-  type: string,
-  { cluster, workflowId, input, summary, details, earlier = 'found' }: StartCampaignOptions<Input>,
-): Promise<CampaignHandle<Input, Result>> {
-  return client.workflow.start<(input: Input) => Promise<Result>>(type, {
-    workflowId,
+  type: T,
+  input: InputOf<T>,
+  ...[digest = '']: IdArguments<T> & string[]
+): Promise<CampaignHandle<T>> {
+  const { id, earlier = 'found', ...texts } = fixedRow(type);
+  return client.workflow.start<WorkflowOf<T>>(type, {
+    ...startOptions(input, texts),
+    workflowId: id(input, digest),
     workflowIdConflictPolicy: earlier === 'found' ? 'USE_EXISTING' : 'TERMINATE_EXISTING',
-    taskQueue,
-    args: [input],
-    staticSummary: inMarkdown`${summary}`,
-    ...(details !== undefined && { staticDetails: details }),
-    typedSearchAttributes: [{ key: searchAttributes.cluster, value: cluster }],
   });
 }
 

@@ -49,6 +49,7 @@ test('a request to the cluster workflow is retried when the worker has only just
 
 test('a running campaign is found, and is never terminated or started twice (E-01)', async () => {
   const { client, starts } = fakeClient();
-  await startCampaign(client, 'replaceNode', { cluster: 'demo', workflowId: 'one', input: {}, summary: 'a test' });
-  expect(starts).toMatchObject([{ workflowId: 'one', workflowIdConflictPolicy: 'USE_EXISTING' }]);
+  const change = { old: 'cp-1', replacement: 'cp-7', text: '', baseRevision: 1, by: 'alice' };
+  await startCampaign(client, 'replaceNode', { cluster: 'demo', ...change });
+  expect(starts).toMatchObject([{ workflowId: 'cluster/demo/replace/cp-1', workflowIdConflictPolicy: 'USE_EXISTING' }]);
 });

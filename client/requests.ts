@@ -10,7 +10,6 @@ import {
   WorkflowUpdateRPCTimeoutOrCancelledError,
 } from '@temporalio/client';
 import type { PendingApproval } from '../cluster/approval.ts';
-import { workflowDescriptions } from '../workflows/descriptions.ts';
 import {
   approve,
   clusterWorkflowId,
@@ -25,13 +24,11 @@ import {
   rotationProgress,
   type RotationProgress,
   rotationWorkflowId,
-  searchAttributes,
   status,
-  taskQueue,
   wake,
 } from '../workflows/contracts.ts';
+import { startOptions, workflowTable, type WorkflowOf } from '../workflows/table.ts';
 import { requireWorker, noWorker } from './temporal.ts';
-import { inMarkdown } from '../cluster/foreign-text.ts';
 
 /** Timeout of one attempt to send a request, in milliseconds. */
 const ATTEMPT_TIMEOUT_MS = 10_000;
@@ -43,9 +40,6 @@ const WORKER_WAIT_MS = 60_000;
 const RETRY_MS = 500;
 /** Timeout of a query or signal, in milliseconds. */
 const QUERY_TIMEOUT_MS = 5000;
-
-/** Signature of the cluster's long-running workflow. Update-with-start needs it to start the workflow if the workflow is not running. */
-type ClusterWorkflow = (input: { cluster: string }) => Promise<void>;
 
 interface ReconcileInput {
   cluster: string;
@@ -98,14 +92,10 @@ interface ReconcileAttempt {
 }
 
 async function askOnce(client: Client, { cluster, request, updateId }: ReconcileAttempt): Promise<number> {
-  const startWorkflowOperation = new WithStartWorkflowOperation<ClusterWorkflow>('clusterWorkflow', {
+  const startWorkflowOperation = new WithStartWorkflowOperation<WorkflowOf<'clusterWorkflow'>>('clusterWorkflow', {
     workflowId: clusterWorkflowId(cluster),
     workflowIdConflictPolicy: 'USE_EXISTING',
-    taskQueue,
-    args: [{ cluster }],
-    staticSummary: inMarkdown`cluster ${cluster}`,
-    staticDetails: workflowDescriptions.cluster,
-    typedSearchAttributes: [{ key: searchAttributes.cluster, value: cluster }],
+    ...startOptions({ cluster }, workflowTable.clusterWorkflow),
   });
   const { ticket } = await client.connection.withDeadline(Date.now() + ATTEMPT_TIMEOUT_MS, () =>
     client.workflow.executeUpdateWithStart(requestReconcile, { args: [request], updateId, startWorkflowOperation }),

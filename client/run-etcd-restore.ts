@@ -1,4 +1,4 @@
-import { startCampaign } from './campaign.ts';
+import type { Client, WorkflowHandle } from '@temporalio/client';
 import { exitCodes, type ExitCode } from './exit-codes.ts';
 import type { LostOptions } from './lost-machines.ts';
 import { operatorName } from './operator.ts';
@@ -11,14 +11,13 @@ import { stderr } from './terminal.ts';
 import { watchRun } from './watch-run.ts';
 
 /** What differs between the two kinds of restore: from a snapshot, and from a member's data. */
-interface RestoreVariant {
+export interface RestoreVariant {
   cluster: string;
   source: Source;
   /** Asks for confirmation after the preview is printed. Throws unless the operator confirms. */
   confirm: () => Promise<void>;
-  workflow: { type: 'restoreEtcdWorkflow' | 'recoverEtcdWorkflow'; id: string; input: object };
-  /** One line for the Web UI. */
-  summary: string;
+  /** Starts the workflow that requests the restore. */
+  start: (client: Client, order: { cluster: string; by: string } & LostOptions) => Promise<WorkflowHandle>;
   /** The hint that is printed when the operator detaches with Ctrl-C. */
   detachHint: string;
   /** The verb phrase that follows the operator's name in the history, e.g. `restores etcd from a snapshot`. */
@@ -28,7 +27,7 @@ interface RestoreVariant {
 /** Previews an etcd restore, requests it, and follows the operation. The exit code is 0 if the cluster converged, otherwise 3. */
 export async function runEtcdRestore(
   session: Session,
-  { cluster, source, confirm, workflow, summary, detachHint, historyText }: RestoreVariant,
+  { cluster, source, confirm, start, detachHint, historyText }: RestoreVariant,
   { dryRun, lost, output, wait }: DryRunOptions & LostOptions & OutputOptions & WaitOptions,
 ): Promise<ExitCode> {
   const preview = await previewRestore(session, { cluster, source, lost });
@@ -40,12 +39,7 @@ export async function runEtcdRestore(
   await confirm();
   const by = operatorName(session);
   const client = await session.temporal();
-  const handle = await startCampaign<object, void>(client, workflow.type, {
-    cluster,
-    workflowId: workflow.id,
-    input: { cluster, by, ...workflow.input, ...(lost && { lost }) },
-    summary: `${cluster}: ${summary}`,
-  });
+  const handle = await start(client, { cluster, by, ...(lost && { lost }) });
   if ((await watchRun(client, handle, detachHint)) === 'detached') return exitCodes.detached;
   await handle.result();
   stderr.write(`${cluster}: the restore is requested; the old data stay on the nodes\n`);

@@ -7,28 +7,14 @@ import {
 } from '@temporalio/client';
 import { deleteSchedule } from '../activities/schedules.ts';
 import type { Declaration } from '../cluster/declaration/declaration.ts';
-import { workflowDescriptions } from '../workflows/descriptions.ts';
-import {
-  backupWorkflowId,
-  drillWorkflowId,
-  inventoryWorkflowId,
-  searchAttributes,
-  taskQueue,
-  vaultWorkflowId,
-} from '../workflows/contracts.ts';
-import { inMarkdown, type Markdown } from '../cluster/foreign-text.ts';
-
-type ScheduledWorkflow = (input: { cluster: string }) => Promise<unknown>;
+import { inventoryWorkflowId } from '../workflows/contracts.ts';
+import { scheduleId, startOptions, workflowTable, type ScheduledType, type WorkflowOf } from '../workflows/table.ts';
 
 /** One Temporal Schedule of a cluster. Operators can view, pause and trigger it in the Web UI. */
 interface ScheduleDefinition {
   cluster: string;
-  /** The schedule's id, which is also the prefix of the workflow ids of its runs. */
-  id: string;
-  workflowType: string;
+  workflowType: ScheduledType;
   spec: ScheduleSpec;
-  summary: string;
-  details: Markdown;
   note: string;
 }
 
@@ -46,11 +32,8 @@ export async function ensureSchedules(client: Client, declaration: Declaration):
 export async function ensureVaultSchedule(client: Client, cluster: string): Promise<'made' | 'there'> {
   return createIfMissing(client, {
     cluster,
-    id: vaultWorkflowId(cluster),
     workflowType: 'vaultUpkeep',
     spec: { intervals: [{ every: '1 day' }], jitter: '1 hour' },
-    summary: `daily upkeep of Vault for ${cluster}`,
-    details: workflowDescriptions.vault,
     note: 'removes expired certificates, and replaces the AppRole secret-id of the Temporal worker before it expires',
   });
 }
@@ -60,30 +43,22 @@ async function ensureBackupSchedule(
   client: Client,
   { name: cluster, etcd_backup: wanted }: Declaration,
 ): Promise<void> {
-  const id = backupWorkflowId(cluster);
-  if (wanted === undefined) return deleteSchedule(client, id);
+  if (wanted === undefined) return deleteSchedule(client, scheduleId('backUpEtcd', cluster));
   await createOrUpdate(client, {
     cluster,
-    id,
     workflowType: 'backUpEtcd',
     spec: { cronExpressions: [wanted.schedule] },
-    summary: `backup of etcd of ${cluster}`,
-    details: workflowDescriptions.backup,
     note: `etcd_backup.schedule of the declaration: ${wanted.schedule} (UTC)`,
   });
 }
 
 /** Schedules a daily restore drill if backups are declared. An existing schedule is left unchanged, to keep manual edits. */
 async function ensureDrillSchedule(client: Client, { name: cluster, etcd_backup }: Declaration): Promise<void> {
-  const id = drillWorkflowId(cluster);
-  if (etcd_backup === undefined) return deleteSchedule(client, id);
+  if (etcd_backup === undefined) return deleteSchedule(client, scheduleId('restoreDrill', cluster));
   await createIfMissing(client, {
     cluster,
-    id,
     workflowType: 'restoreDrill',
     spec: { intervals: [{ every: '1 day' }], jitter: '1 hour' },
-    summary: `restore drill of ${cluster}`,
-    details: workflowDescriptions.drill,
     note: 'the newest snapshot of etcd is restored into a temporary etcd',
   });
 }
@@ -95,11 +70,8 @@ export async function ensureInventorySchedule(
 ): Promise<void> {
   await createOrUpdate(client, {
     cluster,
-    id: inventoryWorkflowId(cluster),
     workflowType: 'applyInventory',
     spec: { intervals: [{ every: `${everyMinutes} minutes` }] },
-    summary: `follow the inventory of ${cluster}`,
-    details: workflowDescriptions.inventory,
     note: `inventory.every_minutes of the template: ${everyMinutes}`,
   });
 }
@@ -133,33 +105,31 @@ export async function resumeInventorySchedule(client: Client, cluster: string): 
 /** Creates the schedule, or updates its spec and note. A paused schedule keeps its note, which holds the reason for the pause. */
 async function createOrUpdate(client: Client, definition: ScheduleDefinition): Promise<void> {
   if ((await createIfMissing(client, definition)) === 'made') return;
-  const { id, spec, note } = definition;
+  const { cluster, workflowType, spec, note } = definition;
   await client.schedule
-    .getHandle(id)
+    .getHandle(scheduleId(workflowType, cluster))
     .update(({ state, ...before }) => ({ ...before, spec, state: state.paused ? state : { ...state, note } }));
 }
 
 async function createIfMissing(
   client: Client,
-  { cluster, id, workflowType, ...definition }: ScheduleDefinition,
+  { cluster, workflowType, spec, note }: ScheduleDefinition,
 ): Promise<'made' | 'there'> {
+  const id = scheduleId(workflowType, cluster);
+  const { scheduled, details } = workflowTable[workflowType];
   try {
-    await client.schedule.create<ScheduledWorkflow>({
+    await client.schedule.create<WorkflowOf<ScheduledType>>({
       scheduleId: id,
-      spec: definition.spec,
+      spec,
       policies: { overlap: ScheduleOverlapPolicy.SKIP, catchupWindow: '1 day' },
       action: {
         type: 'startWorkflow',
         workflowType,
         workflowId: id,
-        taskQueue,
-        args: [{ cluster }],
         workflowExecutionTimeout: '1 day',
-        staticSummary: inMarkdown`${definition.summary}`,
-        staticDetails: definition.details,
-        typedSearchAttributes: [{ key: searchAttributes.cluster, value: cluster }],
+        ...startOptions({ cluster }, { summary: () => scheduled(cluster), details }),
       },
-      state: { note: definition.note },
+      state: { note },
     });
     return 'made';
   } catch (error) {

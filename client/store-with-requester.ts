@@ -27,7 +27,7 @@ export function storeWithRequester(store: Store, { person, temporal }: Caller): 
     };
 
   const write = async <Result = void>(input: WriteForPersonInput): Promise<Result> =>
-    askToWrite(await temporal(), input);
+    (await askToWrite(await temporal(), input)) as Result;
 
   return {
     ...store,

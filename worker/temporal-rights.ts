@@ -1,6 +1,7 @@
 import proto, { type temporal } from '@temporalio/proto';
 import type { PersonRole } from '../activities/vault/person-roles.ts';
 import { headersWithSender } from '../workflows/sender.ts';
+import { workflowTable } from '../workflows/table.ts';
 
 const api = proto.temporal.api.workflowservice.v1;
 
@@ -24,47 +25,21 @@ interface DecodedRequest {
   encode: () => Buffer;
 }
 
+const rows = Object.entries(workflowTable);
+const typesFor = (role: PersonRole) => rows.flatMap(([type, row]) => (row.role === role ? [type] : []));
+
 /** The read-only workflows. Commands such as `status`, `plan`, `inventory plan` and `certificates list` start them. */
-const readOnlyWorkflows = [
-  'planWorkflow',
-  'observeWorkflow',
-  'certificatesWorkflow',
-  'checkFilesWorkflow',
-  'survivorsWorkflow', // Reports the state of the remaining etcd members before a restore or recovery.
-  'planFromInventory',
-];
+const readOnlyWorkflows = typesFor('viewer');
+const readOnlyPaths = rows.flatMap(([, row]) => (row.role === 'viewer' ? [row.path] : []));
 
 /**
  * Matches the ids of read-only workflows. Viewers and approvers may use only these ids. Temporal runs one workflow per id, so a read-only
  * workflow under any other id could block the workflow that needs that id.
  */
-const readOnlyWorkflowId =
-  /^cluster\/[^/]+\/(plan|observe|inventory\/plan|certificates\/list|certificates\/check|survivors)\/[0-9a-f]{8}$/u;
+const readOnlyWorkflowId = new RegExp(`^cluster/[^/]+/(${readOnlyPaths.join('|')})/[0-9a-f]{8}$`, 'u');
 
-/**
- * The additional workflows that operators may start. These workflows change a cluster, or make the worker run a command that the operator
- * supplies (`planFromTemplate`).
- *
- * All other workflows, except the read-only ones, need an administrator. Some destroy a cluster, replace its data, or change who can log in
- * to its nodes. The rest are child workflows that run steps without checking approvals, so starting them directly would bypass approval.
- */
-const operatorWorkflows = [
-  'applyInventory',
-  'backUpEtcd',
-  'changeSecretsKey',
-  'clusterWorkflow',
-  'etcdUserWorkflow',
-  'planFromTemplate',
-  'pullImages',
-  'rebootNode',
-  'repairNode',
-  'replaceNode',
-  'restoreDrill',
-  'rotateAuthority',
-  'rotateCertificates',
-  'vaultUpkeep',
-  'writeForPerson', // Writes to the management etcd in the name of the logged-in person.
-];
+/** The additional workflows that operators may start. All other workflows, except the read-only ones, need an administrator. */
+const operatorWorkflows = typesFor('operator');
 
 /** Whether the role allows the action. A request that only reads has no actions, so it needs no permission. */
 function roleAllowsAction(role: PersonRole, action: TemporalAction): boolean {

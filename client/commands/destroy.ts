@@ -1,32 +1,19 @@
-import { setTimeout as sleep } from 'node:timers/promises';
-import { QueryRejectedError, WorkflowNotFoundError } from '@temporalio/client';
 import type { Destruction } from '../../cluster/destruction.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { workflowDescriptions } from '../../workflows/descriptions.ts';
-import {
-  destroyWorkflowId,
-  destructionProgress,
-  type DestroyCluster,
-  type DestructionProgress,
-} from '../../workflows/contracts.ts';
+import { destructionProgress, type DestroyCluster, type DestructionProgress } from '../../workflows/contracts.ts';
 import { startCampaign, type CampaignHandle } from '../campaign.ts';
 import { chosenClusterEvenIfDestroyed } from '../cluster-name.ts';
 import { destroyedText, newProgressLines } from '../destruction-text.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
-import { isTransientTemporalError } from '../failure.ts';
-import { abortOnCtrlC } from '../interrupt.ts';
+import { followCampaign } from '../follow-campaign.ts';
 import { operatorName } from '../operator.ts';
 import type { ClusterOptions, OutputOptions, WaitOptions } from '../options.ts';
 import { print } from '../output.ts';
 import type { Session } from '../session.ts';
-import { createNoResponseTimer, gaveUpWaitingText } from '../no-response-timer.ts';
 import { requireWorker } from '../temporal.ts';
 import { type ConfirmOptions, requireTypedName } from '../confirm-cluster-name.ts';
-import { stderr } from '../terminal.ts';
 
 type DestroyOptions = ClusterOptions & OutputOptions & ConfirmOptions & WaitOptions & { purge?: true };
-
-const pollMilliseconds = 500;
 
 /**
  * `cke-client destroy`: destroys a whole cluster. The exit code is 0 if all nodes were cleaned, and 3 if some were not. It is 4 if
@@ -40,13 +27,7 @@ export async function destroy(session: Session, options: DestroyOptions): Promis
   const client = await session.temporal();
   await requireWorker(client);
   const request: DestroyCluster = { cluster, by: operatorName(session), data: options.purge ? 'purge' : 'trash' };
-  const handle: Handle = await startCampaign(client, 'destroyCluster', {
-    cluster,
-    workflowId: destroyWorkflowId(cluster),
-    input: request,
-    summary: `destroy ${cluster}`,
-    details: workflowDescriptions.destroy,
-  });
+  const handle = await startCampaign(client, 'destroyCluster', request);
   return follow(cluster, handle, options);
 }
 
@@ -65,51 +46,31 @@ function requireNotFullyDestroyed(cluster: string, destruction: Destruction | un
   });
 }
 
-type Handle = CampaignHandle<DestroyCluster, DestructionProgress>;
-
 /** Prints progress until the cluster is destroyed. Ctrl-C only detaches. If Temporal stops answering, retries for two minutes. */
-async function follow(cluster: string, handle: Handle, { output, wait }: DestroyOptions): Promise<ExitCode> {
-  const detached = abortOnCtrlC();
-  const noResponseTimer = createNoResponseTimer();
+async function follow(
+  cluster: string,
+  handle: CampaignHandle<'destroyCluster'>,
+  { output, wait }: DestroyOptions,
+): Promise<ExitCode> {
   let lastProgress: DestructionProgress | undefined;
-  while (!detached.aborted) {
-    try {
-      const current = await queryProgress(handle);
-      noResponseTimer.onResponse();
-      for (const line of newProgressLines(lastProgress, current)) stderr.write(`${line}\n`);
-      lastProgress = current;
-      if (current.stage === 'done') {
-        print({ data: { cluster, ...current }, format: output, asText: (data) => destroyedText(cluster, data) });
-        return current.left.length === 0 ? exitCodes.ok : exitCodes.attention;
-      }
-      if (!wait && current.stage !== 'beginning') {
-        print({ data: { cluster, ...current }, format: output, asText: () => destructionStartedText(cluster) });
-        return exitCodes.ok;
-      }
-    } catch (error) {
-      if (!isTransientTemporalError(error)) throw error;
-      if (noResponseTimer.onNoResponse() === 'give up') {
-        stderr.write(`${gaveUpWaitingText(cluster)}\n`);
-        return exitCodes.lost;
-      }
-    }
-    await sleep(pollMilliseconds, undefined, { signal: detached }).catch(() => undefined);
-  }
-  stderr.write(
-    `Detached. The cluster is still being destroyed. To see the progress: cke-client destroy --cluster ${cluster}\n`,
-  );
-  return exitCodes.detached;
+  const seen = await followCampaign(handle, {
+    cluster,
+    query: destructionProgress,
+    lines(progress) {
+      const lines = newProgressLines(lastProgress, progress);
+      lastProgress = progress;
+      return lines;
+    },
+    isEnough: ({ stage }) => stage === 'done' || (!wait && stage !== 'beginning'),
+    detachedText: `The cluster is still being destroyed. To see the progress: cke-client destroy --cluster ${cluster}`,
+  });
+  if (seen.state === 'left') return seen.exitCode;
+  const { progress } = seen;
+  const isDone = progress.stage === 'done';
+  const asText = () => (isDone ? destroyedText(cluster, progress) : destructionStartedText(cluster));
+  print({ data: { cluster, ...progress }, format: output, asText });
+  return isDone && progress.left.length > 0 ? exitCodes.attention : exitCodes.ok;
 }
 
 const destructionStartedText = (cluster: string) =>
   `${cluster} is being destroyed.\nNext: cke-client destroy --cluster ${cluster} shows the progress`;
-
-/** Returns the workflow's progress, or its result if the workflow has ended. */
-async function queryProgress(handle: Handle): Promise<DestructionProgress> {
-  try {
-    return await handle.query(destructionProgress);
-  } catch (error) {
-    if (error instanceof QueryRejectedError || error instanceof WorkflowNotFoundError) return handle.result();
-    throw error;
-  }
-}

@@ -1,7 +1,5 @@
 import type { BackupOutcome } from '../../activities/contracts/operations.ts';
 import { describeBackup } from '../../cluster/etcd/backup.ts';
-import { workflowDescriptions } from '../../workflows/descriptions.ts';
-import { backupWorkflowId } from '../../workflows/contracts.ts';
 import { startCampaign } from '../campaign.ts';
 import { chosenCluster } from '../cluster-name.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
@@ -18,13 +16,7 @@ export async function backUpEtcd(session: Session, options: BackupOptions): Prom
   const cluster = await chosenCluster(session, options);
   const client = await session.temporal();
   await requireWorker(client);
-  const handle = await startCampaign<{ cluster: string }, BackupOutcome>(client, 'backUpEtcd', {
-    cluster,
-    workflowId: backupWorkflowId(cluster),
-    input: { cluster },
-    summary: `${cluster}: a snapshot of etcd`,
-    details: workflowDescriptions.backup,
-  });
+  const handle = await startCampaign(client, 'backUpEtcd', { cluster });
   if (!options.wait) {
     const begunText = () => `${cluster}: the backup has begun.\nNext: cke-client etcd backups --cluster ${cluster}`;
     print({ data: { outcome: 'begun' }, format: options.output, asText: begunText });

@@ -1,6 +1,4 @@
-import { describeDrill, type Drill } from '../../cluster/etcd/backup.ts';
-import { workflowDescriptions } from '../../workflows/descriptions.ts';
-import { drillWorkflowId } from '../../workflows/contracts.ts';
+import { describeDrill } from '../../cluster/etcd/backup.ts';
 import { startCampaign } from '../campaign.ts';
 import { chosenCluster } from '../cluster-name.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
@@ -18,13 +16,7 @@ export async function drillRestore(session: Session, options: ClusterOptions & O
   const cluster = await chosenCluster(session, options);
   const client = await session.temporal();
   await requireWorker(client);
-  const handle = await startCampaign<{ cluster: string }, Drill>(client, 'restoreDrill', {
-    cluster,
-    workflowId: drillWorkflowId(cluster),
-    input: { cluster },
-    summary: `${cluster}: a restore drill of etcd`,
-    details: workflowDescriptions.drill,
-  });
+  const handle = await startCampaign(client, 'restoreDrill', { cluster });
   const detachHint = 'the drill continues. For the result: cke-client etcd backups';
   if ((await watchRun(client, handle, detachHint)) === 'detached') return exitCodes.detached;
   const result = await handle.result();

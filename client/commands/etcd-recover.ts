@@ -1,10 +1,10 @@
 import { CkeError } from '../../cluster/errors.ts';
-import { recoverWorkflowId } from '../../workflows/contracts.ts';
+import { startCampaign } from '../campaign.ts';
 import { chosenCluster } from '../cluster-name.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import type { ClusterOptions, DryRunOptions, OutputOptions, WaitOptions, YesOptions } from '../options.ts';
 import type { Session } from '../session.ts';
-import { runEtcdRestore } from '../run-etcd-restore.ts';
+import { runEtcdRestore, type RestoreVariant } from '../run-etcd-restore.ts';
 import { isYes } from '../is-yes.ts';
 import { askPerson } from '../terminal.ts';
 import type { LostOptions } from '../lost-machines.ts';
@@ -23,17 +23,16 @@ type RecoverOptions = ClusterOptions &
 export async function recoverEtcd(session: Session, options: RecoverOptions): Promise<ExitCode> {
   const cluster = await chosenCluster(session, options);
   const { from } = options;
-  const variant = {
+  const variant: RestoreVariant = {
     cluster,
     source: { member: from },
     confirm: async () => {
       if (!options.yes) await requireYes(cluster);
     },
-    workflow: { type: 'recoverEtcdWorkflow', id: recoverWorkflowId(cluster), input: { from } },
-    summary: `etcd starts again from the data of ${from}`,
+    start: (client, order) => startCampaign(client, 'recoverEtcdWorkflow', { ...order, from }),
     detachHint: 'the member’s data is still being copied. To see the result, run: cke-client status',
     historyText: `recovers etcd from the data of ${from}`,
-  } as const;
+  };
   return runEtcdRestore(session, variant, options);
 }
 

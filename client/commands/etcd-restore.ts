@@ -1,12 +1,11 @@
-import type { RestoreOrder } from '../../activities/contracts/operations.ts';
-import { restoreWorkflowId } from '../../workflows/contracts.ts';
 import { CkeError } from '../../cluster/errors.ts';
+import { startCampaign } from '../campaign.ts';
 import { chosenCluster } from '../cluster-name.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import type { LostOptions } from '../lost-machines.ts';
 import type { ClusterOptions, DryRunOptions, OutputOptions, WaitOptions } from '../options.ts';
 import type { Session } from '../session.ts';
-import { runEtcdRestore } from '../run-etcd-restore.ts';
+import { runEtcdRestore, type RestoreVariant } from '../run-etcd-restore.ts';
 import { type ConfirmOptions, requireTypedName } from '../confirm-cluster-name.ts';
 
 type RestoreOptions = ClusterOptions &
@@ -22,8 +21,7 @@ type RestoreOptions = ClusterOptions &
  */
 export async function restoreEtcd(session: Session, place: string, options: RestoreOptions): Promise<ExitCode> {
   const cluster = await chosenCluster(session, options);
-  const input: Pick<RestoreOrder, 'place' | 'loss'> = { place, loss: 'accepted' };
-  const variant = {
+  const variant: RestoreVariant = {
     cluster,
     source: { snapshot: place },
     confirm: async () => {
@@ -31,11 +29,10 @@ export async function restoreEtcd(session: Session, place: string, options: Rest
       const question = `All API servers of ${cluster} will be stopped.`;
       await requireTypedName(cluster, options.confirm, { question, pastParticiple: 'restored' });
     },
-    workflow: { type: 'restoreEtcdWorkflow', id: restoreWorkflowId(cluster, place), input },
-    summary: `etcd starts again from the snapshot ${place}`,
+    start: (client, order) => startCampaign(client, 'restoreEtcdWorkflow', { ...order, place, loss: 'accepted' }),
     detachHint: 'the snapshot is still being checked and recorded. For the result: cke-client status',
     historyText: 'restores etcd from a snapshot',
-  } as const;
+  };
   return runEtcdRestore(session, variant, options);
 }
 

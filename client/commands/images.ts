@@ -1,28 +1,23 @@
 import { createHash } from 'node:crypto';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { QueryRejectedError, type WorkflowHandle } from '@temporalio/client';
 import { declarationOf } from '../../activities/declarations.ts';
 import { canonicalJson } from '../../cluster/canonical.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import { shellWord } from '../../cluster/node-needs/unmet-requirement.ts';
-import { imagesProgress, type ImagesProgress, imagesWorkflowId, type PullImages } from '../../workflows/contracts.ts';
+import { imagesProgress, type ImagesProgress, type PullImages } from '../../workflows/contracts.ts';
 import { startCampaign } from '../campaign.ts';
 import { chosenCluster } from '../cluster-name.ts';
 import { type ExitCode, exitCodes } from '../exit-codes.ts';
+import { followCampaign } from '../follow-campaign.ts';
 import { type FileOptions, givenFile } from '../given-file.ts';
 import { withDigests } from '../image-digests.ts';
-import { abortOnCtrlC } from '../interrupt.ts';
 import type { ClusterOptions, OutputOptions, WaitOptions } from '../options.ts';
 import { count, print, yamlText } from '../output.ts';
 import { type GivenDeclaration, validateDeclarationFile, readGivenDeclaration } from '../validated-file.ts';
 import { inSession, type Session } from '../session.ts';
 import { requireWorker } from '../temporal.ts';
-import { stderr } from '../terminal.ts';
 import { acceptedDeclaration } from './kubeconfig.ts';
 
 type ImagesOptions = ClusterOptions & OutputOptions & FileOptions & WaitOptions & { digests?: true };
-
-const pollMilliseconds = 500;
 
 /**
  * `cke-client images pull [FILE]`: pulls images on the nodes before an upgrade needs them. Exits with code 1 if a node still lacks an
@@ -56,54 +51,26 @@ async function pullImages(
   const input = await pullInput(session, given, options);
   const client = await session.temporal();
   await requireWorker(client);
-  const handle = await startCampaign<PullImages, ImagesProgress>(client, 'pullImages', {
-    cluster: input.cluster,
-    workflowId: imagesWorkflowId(input.cluster, hashOfImageList(input)),
-    input,
-    summary: `pull images on ${count(input.nodes.length, 'node')}`,
+  const handle = await startCampaign(client, 'pullImages', input, hashOfImageList(input));
+  const { cluster } = input;
+  const seen = await followCampaign(handle, {
+    cluster,
+    query: imagesProgress,
+    lines: ({ done, of }, state) => (state === 'running' ? [`images: ${done} of ${count(of, 'node')}`] : []),
+    isEnough: () => !options.wait,
+    detachedText:
+      'The nodes continue pulling; repeat the command to see the progress (if the pull has ended, this starts a new one)',
   });
-  const detached = abortOnCtrlC();
-  for (let lastPrintedCount = -1; !detached.aborted;) {
-    const { status } = await handle.describe();
-    if (status.name !== 'RUNNING') {
-      const result = await handle.result();
-      print({ data: { cluster: input.cluster, ...result }, format: options.output, asText: resultText });
-      return result.failed.length === 0 ? exitCodes.ok : exitCodes.failed;
-    }
-    const progress = await progressOf(handle);
-    if (progress !== undefined && progress.done !== lastPrintedCount)
-      stderr.write(`images: ${progress.done} of ${count(progress.of, 'node')}\n`);
-    lastPrintedCount = progress?.done ?? lastPrintedCount;
-    if (!options.wait && progress !== undefined) {
-      const { cluster } = input;
-      print({
-        data: { cluster, ...progress },
-        format: options.output,
-        asText: () => pullStartedText(cluster, given?.file),
-      });
-      return exitCodes.ok;
-    }
-    await sleep(pollMilliseconds, undefined, { signal: detached }).catch(() => undefined);
-  }
-  stderr.write(
-    `Detached. The nodes continue pulling; repeat the command to see the progress (if the pull has ended, this starts a new one)\n`,
-  );
-  return exitCodes.detached;
+  if (seen.state === 'left') return seen.exitCode;
+  const hasEnded = seen.state === 'ended';
+  const asText = hasEnded ? resultText : () => pullStartedText(cluster, given?.file);
+  print({ data: { cluster, ...seen.progress }, format: options.output, asText });
+  return hasEnded && seen.progress.failed.length > 0 ? exitCodes.failed : exitCodes.ok;
 }
 
 function pullStartedText(cluster: string, file: string | undefined): string {
   const command = `cke-client images pull ${file === undefined ? '' : `${shellWord(file)} `}--cluster ${cluster}`;
   return `${cluster}: images are being pulled.\nNext: ${command} shows the progress`;
-}
-
-/** Returns the workflow's progress, or undefined if the workflow has just ended. */
-async function progressOf(handle: Pick<WorkflowHandle, 'query'>): Promise<ImagesProgress | undefined> {
-  try {
-    return await handle.query(imagesProgress);
-  } catch (error) {
-    if (error instanceof QueryRejectedError) return undefined;
-    throw error;
-  }
 }
 
 /** Hashes the images for the workflow id, so that repeating the command with the same images finds the running workflow. */

@@ -1,7 +1,3 @@
-import type { InventoryOrder } from '../../activities/contracts/inventory.ts';
-import type { InventoryRun } from '../../cluster/inventory/inventory-run.ts';
-import { workflowDescriptions } from '../../workflows/descriptions.ts';
-import { inventoryWorkflowId } from '../../workflows/contracts.ts';
 import { startCampaign } from '../campaign.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { syncAddonsAndSchedules } from '../sync-addons-and-schedules.ts';
@@ -26,12 +22,10 @@ export async function runInventory(session: Session, options: Options & { approv
   const by = operatorName(session);
   const client = await session.temporal();
   await requireWorker(client);
-  const handle = await startCampaign<InventoryOrder, InventoryRun>(client, 'applyInventory', {
+  const handle = await startCampaign(client, 'applyInventory', {
     cluster,
-    workflowId: inventoryWorkflowId(cluster),
-    input: { cluster, by, ...(options.approve !== undefined && { approved: options.approve }) },
-    summary: `${cluster}: update the declaration from the inventory`,
-    details: workflowDescriptions.inventory,
+    by,
+    ...(options.approve !== undefined && { approved: options.approve }),
   });
   const result = await handle.result();
   if (result.outcome === 'changed') {

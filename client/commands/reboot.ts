@@ -1,7 +1,5 @@
-import type { Client } from '@temporalio/client';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { rebootWorkflowId, type RebootNodeRequest, type RebootProgress } from '../../workflows/contracts.ts';
 import { startCampaign } from '../campaign.ts';
 import { chosenCluster } from '../cluster-name.ts';
 import { requireDeclaredNode } from '../declared-node.ts';
@@ -24,7 +22,7 @@ export async function askForReboots(session: Session, names: string[], options: 
   const nodes = chosenNodes(await acceptedDeclaration(session, cluster), names, options);
   const client = await session.temporal();
   const by = operatorName(session);
-  for (const node of nodes) await startReboot(client, { cluster, node, by });
+  for (const node of nodes) await startCampaign(client, 'rebootNode', { cluster, node, by });
   await warnOfPause(session, cluster, 'reboot');
   const cancelled = options.wait === true ? await waitUntilRebooted(session, cluster, nodes) : [];
   const notCancelled = nodes.filter((node) => !cancelled.includes(node));
@@ -39,16 +37,6 @@ export async function askForReboots(session: Session, names: string[], options: 
   print({ data, format: options.output, asText });
   return cancelled.length === 0 ? exitCodes.ok : exitCodes.failed;
 }
-
-/** Starts the workflow that records the reboot request of one node. */
-export const startReboot = (client: Client, request: RebootNodeRequest) =>
-  startCampaign<RebootNodeRequest, RebootProgress>(client, 'rebootNode', {
-    cluster: request.cluster,
-    workflowId: rebootWorkflowId(request.cluster, request.node),
-    input: request,
-    summary: `reboot ${request.node}`,
-    earlier: 'replaced',
-  });
 
 /** Returns the named nodes, or all nodes with `--all`. The result is filtered by `--role` and `--selector`. */
 function chosenNodes(declaration: Declaration, names: string[], options: RebootOptions): string[] {

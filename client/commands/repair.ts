@@ -1,10 +1,7 @@
 import { isIP } from 'node:net';
-import type { Client } from '@temporalio/client';
-import type { RepairOrder } from '../../activities/contracts/campaigns.ts';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import { requireSameRepair, machineName, undeclaredRepairText } from '../../cluster/repair.ts';
-import { repairWorkflowId, type RepairProgress } from '../../workflows/contracts.ts';
 import { startCampaign } from '../campaign.ts';
 import { chosenCluster } from '../cluster-name.ts';
 import { requireDeclaredNode } from '../declared-node.ts';
@@ -30,7 +27,8 @@ export async function askForRepairs(session: Session, names: string[], options: 
     requireSameRepair({ cluster, machine: one.machine }, one, { operation, machineType });
   const client = await session.temporal();
   const by = operatorName(session);
-  for (const machine of machines) await startRepair(client, { cluster, machine, operation, machineType, by });
+  for (const machine of machines)
+    await startCampaign(client, 'repairNode', { cluster, machine, operation, machineType, by });
   await warnOfPause(session, cluster, 'repair');
   if (options.wait === true) await waitUntilRepaired(session, { cluster, machines, before });
   const outcome = options.wait === true ? 'repaired' : 'to be repaired';
@@ -38,16 +36,6 @@ export async function askForRepairs(session: Session, names: string[], options: 
     `${cluster}: ${outcome}: ${machines.join(', ')}\nNext: cke-client repair list --cluster ${cluster}`;
   print({ data: { cluster, machines, operation, machineType, by }, format: options.output, asText });
 }
-
-/** Starts the repair workflow. The workflow itself records the repair request. */
-export const startRepair = (client: Client, request: RepairOrder) =>
-  startCampaign<RepairOrder, RepairProgress>(client, 'repairNode', {
-    cluster: request.cluster,
-    workflowId: repairWorkflowId(request.cluster, request.machine),
-    input: request,
-    summary: `repair ${request.machine}: ${request.operation}`,
-    earlier: 'replaced',
-  });
 
 /** Resolves a node name or IP address to a machine name. Any IP address is accepted; a name must be declared, to catch typos. */
 function resolveMachineName(declaration: Declaration, name: string): string {

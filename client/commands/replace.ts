@@ -1,21 +1,15 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { declarationWithoutTrustedCas, requireValidEdit } from '../../activities/declarations.ts';
 import { problemText } from '../../cluster/declaration/problem-text.ts';
 import { replaceNodeText } from '../../cluster/declaration/replace-node.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import {
-  replaceWorkflowId,
-  replacementProgress,
-  type ReplaceNode,
-  type ReplacementProgress,
-} from '../../workflows/contracts.ts';
+import { replacementProgress, type ReplaceNode } from '../../workflows/contracts.ts';
 import { startCampaign } from '../campaign.ts';
 import { changeProblems } from '../change-rules.ts';
 import { chosenCluster } from '../cluster-name.ts';
 import type { ExitCode } from '../exit-codes.ts';
-import { isTransientTemporalError } from '../failure.ts';
 import { confirmHostKeys } from '../confirm-host-keys.ts';
 import { warnIfInventorySyncStops } from '../inventory-sync-warning.ts';
+import { waitUntilRecorded } from '../follow-campaign.ts';
 import { operatorName } from '../operator.ts';
 import type { ClusterOptions, OutputOptions, WaitOptions, YesOptions } from '../options.ts';
 import type { Session } from '../session.ts';
@@ -27,31 +21,17 @@ type ReplaceOptions = ClusterOptions &
   WaitOptions &
   YesOptions & { with: string; hostname?: string; sshUser?: string; user?: string };
 
-const pollMilliseconds = 500;
-
 /** `cke-client replace OLD --with ADDRESS`: replaces a node with another machine. Exit codes are the same as for `reconcile --wait`. */
 export async function replace(session: Session, old: string, options: ReplaceOptions): Promise<ExitCode> {
   const cluster = await chosenCluster(session, options);
   const client = await session.temporal();
   const input = await prepareReplacement(session, { cluster, old, options });
   const { replacement, by } = input;
-  const handle = await startCampaign<ReplaceNode, ReplacementProgress>(client, 'replaceNode', {
-    cluster,
-    workflowId: replaceWorkflowId(cluster, old),
-    input,
-    summary: `replace ${old} with ${replacement}`,
-  });
-  for (;;) {
-    const { stage = 'checking', revision } = await emptyIfUnavailable(handle.query(replacementProgress));
-    if (stage !== 'checking') {
-      stderr.write(`${cluster}: ${replacement} replaces ${old} in declaration revision ${revision}\n`);
-      stderr.write(`${cluster}: make the same change in your file; otherwise the next apply undoes the replacement\n`);
-      break;
-    }
-    const { status } = await emptyIfUnavailable(handle.describe());
-    if (status !== undefined && status.name !== 'RUNNING') await handle.result();
-    await sleep(pollMilliseconds);
-  }
+  const handle = await startCampaign(client, 'replaceNode', input);
+  const seen = await waitUntilRecorded(handle, { cluster, query: replacementProgress, firstStage: 'checking' });
+  if (seen.state === 'left') return seen.exitCode;
+  stderr.write(`${cluster}: ${replacement} replaces ${old} in declaration revision ${seen.progress.revision}\n`);
+  stderr.write(`${cluster}: make the same change in your file; otherwise the next apply undoes the replacement\n`);
   const request = { requestedBy: by, because: `${by} replaces ${old} with ${replacement}` };
   return requestAndFollow({
     session,
@@ -60,16 +40,6 @@ export async function replace(session: Session, old: string, options: ReplaceOpt
     wait: options.wait ? 'wait' : 'return',
     output: options.output,
   });
-}
-
-/** Returns `{}` while Temporal or its worker is briefly down, so that the caller polls again. The replacement workflow survives this. */
-async function emptyIfUnavailable<T>(response: Promise<T>): Promise<Partial<T>> {
-  try {
-    return await response;
-  } catch (error) {
-    if (!isTransientTemporalError(error)) throw error;
-    return {};
-  }
 }
 
 /** Replaces the node in the declaration's text and validates the change. @throws CkeError DeclarationRefused, which lists every problem */

@@ -1,21 +1,11 @@
-import { setTimeout as sleep } from 'node:timers/promises';
-import type { Client } from '@temporalio/client';
 import { requireRotatable } from '../../cluster/certificates/rotatable.ts';
 import { openRotations, tokenSigner, type PodPolicy, type Rotatable } from '../../cluster/certificates/trust.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { workflowDescriptions } from '../../workflows/descriptions.ts';
-import {
-  directRotation,
-  rotationProgress,
-  rotationWorkflowId,
-  type RotateAuthority,
-  type RotationProgress,
-} from '../../workflows/contracts.ts';
+import { directRotation, rotationProgress, type RotationProgress } from '../../workflows/contracts.ts';
 import { startCampaign, type CampaignHandle } from '../campaign.ts';
 import { chosenCluster } from '../cluster-name.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
-import { isTransientTemporalError } from '../failure.ts';
-import { abortOnCtrlC } from '../interrupt.ts';
+import { followCampaign } from '../follow-campaign.ts';
 import { operatorName } from '../operator.ts';
 import type { ClusterOptions, OutputOptions, WaitOptions, YesOptions } from '../options.ts';
 import { print } from '../output.ts';
@@ -23,15 +13,13 @@ import { rotationLine } from '../rotation-text.ts';
 import type { Session } from '../session.ts';
 import { requireWorker } from '../temporal.ts';
 import { isYes } from '../is-yes.ts';
-import { askPerson, stderr } from '../terminal.ts';
+import { askPerson } from '../terminal.ts';
 import { acceptedDeclaration } from './kubeconfig.ts';
 
 type RotateOptions = ClusterOptions &
   OutputOptions &
   WaitOptions &
   YesOptions & { rollback?: true; without: string[]; restartPods?: true; leavePods?: true };
-
-const pollMilliseconds = 1000;
 
 /** `cke-client certificates rotate-ca NAME`: replaces a CA in stages. Exits with 0 when the rotation is done. */
 export async function rotateCa(session: Session, ca: Rotatable, options: RotateOptions): Promise<ExitCode> {
@@ -46,7 +34,12 @@ export async function rotateCa(session: Session, ca: Rotatable, options: RotateO
   if (!inProgress && needsConfirmation && !options.yes) await requireYes(cluster, ca);
   const client = await session.temporal();
   await requireWorker(client);
-  const handle = await startOrJoinRotation(client, { cluster, of: ca, wish: rotationChoices(session, options) });
+  // A new workflow continues at the recorded stage.
+  const handle = await startCampaign(client, 'rotateAuthority', {
+    cluster,
+    of: ca,
+    wish: rotationChoices(session, options),
+  });
   if (inProgress) await sendOptionsToRotation(session, handle, options);
   return followRotation(handle, { cluster, of: ca, options });
 }
@@ -56,19 +49,7 @@ function rotationChoices(session: Session, { without, restartPods, leavePods }: 
   return { by: operatorName(session), without, ...(pods && { pods }) };
 }
 
-type Handle = CampaignHandle<RotateAuthority, RotationProgress>;
-
-/** Returns the running rotation workflow, or starts one. A new workflow continues at the recorded stage. */
-function startOrJoinRotation(client: Client, input: RotateAuthority): Promise<Handle> {
-  const { cluster, of } = input;
-  return startCampaign(client, 'rotateAuthority', {
-    cluster,
-    workflowId: rotationWorkflowId(cluster, of),
-    input,
-    summary: `rotate ${of} of ${cluster}`,
-    details: workflowDescriptions.rotation,
-  });
-}
+type Handle = CampaignHandle<'rotateAuthority'>;
 
 async function sendOptionsToRotation(session: Session, handle: Handle, options: RotateOptions): Promise<void> {
   const choices = rotationChoices(session, options);
@@ -88,39 +69,19 @@ interface FollowedRotation {
  * but the rotation continues.
  */
 async function followRotation(handle: Handle, { cluster, of, options }: FollowedRotation): Promise<ExitCode> {
-  const detached = abortOnCtrlC();
-  let lastLine = '';
-  while (!detached.aborted) {
-    const poll = await pollRotation(handle);
-    const line = poll.progress === undefined ? lastLine : rotationLine(of, poll.progress);
-    if (line !== lastLine) stderr.write(`${line}\n`);
-    lastLine = line;
-    if (poll.state === 'ended') {
-      const progress = await handle.result();
-      print({ data: progress, format: options.output, asText: () => resultText({ cluster, of, progress }) });
-      return exitCodes.ok;
-    }
-    if (!options.wait && poll.progress !== undefined && hasBegunOrIsWaiting(poll.progress)) {
-      print({ data: poll.progress, format: options.output, asText: () => begunText(cluster, of) });
-      return exitCodes.ok;
-    }
-    await sleep(pollMilliseconds, undefined, { signal: detached }).catch(() => undefined);
-  }
-  stderr.write(
-    `Detached. The rotation continues; to follow it again, run: cke-client status --watch --cluster ${cluster}\n`,
-  );
-  return exitCodes.detached;
-}
-
-async function pollRotation(handle: Handle): Promise<{ state: 'running' | 'ended'; progress?: RotationProgress }> {
-  try {
-    const { status } = await handle.describe();
-    if (status.name !== 'RUNNING') return { state: 'ended' };
-    return { state: 'running', progress: await handle.query(rotationProgress) };
-  } catch (error) {
-    if (isTransientTemporalError(error)) return { state: 'running' };
-    throw error;
-  }
+  const seen = await followCampaign(handle, {
+    cluster,
+    query: rotationProgress,
+    lines: (progress, state) => (state === 'running' ? [rotationLine(of, progress)] : []),
+    isEnough: (progress) => !options.wait && hasBegunOrIsWaiting(progress),
+    detachedText: `The rotation continues; to follow it again, run: cke-client status --watch --cluster ${cluster}`,
+    inLongOutage: 'wait',
+  });
+  if (seen.state === 'left') return seen.exitCode;
+  const { state, progress } = seen;
+  const asText = () => (state === 'ended' ? resultText({ cluster, of, progress }) : begunText(cluster, of));
+  print({ data: progress, format: options.output, asText });
+  return exitCodes.ok;
 }
 
 /** Whether the rotation has begun, or has reported why it must wait. A waiting rotation begins automatically later. */

@@ -1,23 +1,18 @@
-import { setTimeout as sleep } from 'node:timers/promises';
-import type { WorkflowHandle } from '@temporalio/client';
 import type { EncryptionRecord } from '../../cluster/encryption/key-change.ts';
-import { keyChangeProgress, keyChangeWorkflowId, type KeyChangeProgress } from '../../workflows/contracts.ts';
+import { keyChangeProgress, keyChangeWorkflowId } from '../../workflows/contracts.ts';
 import { startCampaign } from '../campaign.ts';
 import { chosenCluster } from '../cluster-name.ts';
 import { encryptionStateText, stageLine } from '../encryption-text.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
-import { abortOnCtrlC } from '../interrupt.ts';
+import { followCampaign, waitUntilRecorded } from '../follow-campaign.ts';
 import { operatorName } from '../operator.ts';
 import type { ClusterOptions, OutputOptions, WaitOptions } from '../options.ts';
 import { print } from '../output.ts';
 import type { Session } from '../session.ts';
 import { requireWorker } from '../temporal.ts';
-import { stderr } from '../terminal.ts';
 
 type SecretsOptions = ClusterOptions & OutputOptions;
 type RotateOptions = SecretsOptions & WaitOptions;
-
-const pollMilliseconds = 1000;
 
 interface EncryptionStatus {
   cluster: string;
@@ -48,7 +43,7 @@ async function queryWaitReason(session: Session, cluster: string): Promise<strin
     const handle = client.workflow.getHandle(keyChangeWorkflowId(cluster));
     const { status } = await handle.describe();
     if (status.name !== 'RUNNING') return 'you: the key change workflow has stopped; run cke-client secrets rotate-key';
-    return (await askProgress(handle)).because;
+    return (await handle.query(keyChangeProgress)).because;
   } catch {
     return undefined;
   }
@@ -73,55 +68,25 @@ export async function rotateKey(session: Session, options: RotateOptions): Promi
   const cluster = await chosenCluster(session, options);
   const client = await session.temporal();
   await requireWorker(client);
-  const handle = await startCampaign(client, 'changeSecretsKey', {
-    cluster,
-    workflowId: keyChangeWorkflowId(cluster),
-    input: { cluster, by: operatorName(session) },
-    summary: `${cluster}: another key for Secrets`,
-  });
-  const exitCode = options.wait ? await followKeyChange(session, { cluster, handle }) : await waitUntilRecorded(handle);
+  const handle = await startCampaign(client, 'changeSecretsKey', { cluster, by: operatorName(session) });
+  const query = keyChangeProgress;
+  const seen = options.wait
+    ? await followCampaign(handle, {
+        cluster,
+        query,
+        lines: async ({ because }, state) =>
+          state === 'running' ? [await progressLine(session, cluster, because)] : [],
+        detachedText: `The key change continues; to check it, run: cke-client secrets status --cluster ${cluster}`,
+      })
+    : await waitUntilRecorded(handle, { cluster, query, firstStage: 'beginning' });
   print({ data: await readEncryptionStatus(session, cluster), format: options.output, asText });
-  return exitCode;
+  return seen.state === 'left' ? seen.exitCode : exitCodes.ok;
 }
 
-/** Waits until the key change is recorded in the management etcd. From then on, the change continues without this command. */
-async function waitUntilRecorded(handle: WorkflowHandle): Promise<ExitCode> {
-  while ((await askProgress(handle)).stage === 'beginning') {
-    await requireNotFailed(handle);
-    await sleep(pollMilliseconds);
-  }
-  return exitCodes.ok;
-}
-
-/** Prints each stage and any reason for waiting, until the key change is done. Ctrl-C stops only the printing. */
-async function followKeyChange(
-  session: Session,
-  { cluster, handle }: { cluster: string; handle: WorkflowHandle },
-): Promise<ExitCode> {
-  const detached = abortOnCtrlC();
-  let lastLine = '';
-  while (!detached.aborted) {
-    if ((await requireNotFailed(handle)) === 'completed') return exitCodes.ok;
-    const { encryption, because } = await readEncryptionStatus(session, cluster);
-    const stage = encryption?.change === undefined ? 'beginning' : stageLine(encryption.change);
-    const line = because === undefined || stage.includes(because) ? stage : `${stage} (${because})`;
-    if (line !== lastLine) stderr.write(`${line}\n`);
-    lastLine = line;
-    await sleep(pollMilliseconds, undefined, { signal: detached }).catch(() => undefined);
-  }
-  stderr.write(
-    `Detached. The key change continues; to check it, run: cke-client secrets status --cluster ${cluster}\n`,
-  );
-  return exitCodes.detached;
-}
-
-const askProgress = (handle: Pick<WorkflowHandle, 'query'>): Promise<KeyChangeProgress> =>
-  handle.query(keyChangeProgress);
-
-/** @throws the error with which the key change workflow failed */
-async function requireNotFailed(handle: WorkflowHandle): Promise<'running' | 'completed'> {
-  const { status } = await handle.describe();
-  if (status.name === 'RUNNING') return 'running';
-  await handle.result();
-  return 'completed';
+/** Formats the recorded stage of the key change, and the reason why the workflow waits. */
+async function progressLine(session: Session, cluster: string, because: string): Promise<string> {
+  const change = (await session.store().encryption.get(cluster))?.value.change;
+  if (change === undefined) return 'beginning';
+  const stage = stageLine(change);
+  return stage.includes(because) ? stage : `${stage} (${because})`;
 }

@@ -1,8 +1,6 @@
 import { WorkflowFailedError } from '@temporalio/client';
 import { expect, test } from 'vitest';
-import { cancelledByText, stateOfCampaign } from '../../client/campaign.ts';
-import { startReboot } from '../../client/commands/reboot.ts';
-import { startRepair } from '../../client/commands/repair.ts';
+import { cancelledByText, startCampaign, stateOfCampaign } from '../../client/campaign.ts';
 import type { RepairCheckResult, RepairOrder } from '../../activities/contracts/campaigns.ts';
 import {
   rebootWorkflowId,
@@ -78,8 +76,14 @@ test('a repeated reboot or repair request is recorded even while the first reque
     const workflowId = rebootWorkflowId(cluster, 'w-1');
     expect(await stateOfCampaign(client, workflowId), 'before any reboot is requested').toBe('over');
     for (const times of [1, 2]) {
-      await startReboot(client, { cluster, node: 'w-1', by: 'alice' });
-      await startRepair(client, { cluster, machine: 'w-2', operation: 'reset', machineType: 'a', by: 'alice' });
+      await startCampaign(client, 'rebootNode', { cluster, node: 'w-1', by: 'alice' });
+      await startCampaign(client, 'repairNode', {
+        cluster,
+        machine: 'w-2',
+        operation: 'reset',
+        machineType: 'a',
+        by: 'alice',
+      });
       await until('both requests are recorded', async () => (requested.length === 2 * times ? true : undefined));
     }
     expect(requested.toSorted()).toEqual(['reboot w-1', 'reboot w-1', 'repair w-2', 'repair w-2']);
