@@ -19,6 +19,7 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
+const failedStatus = 3;
 const cluster = 'demo';
 const done: RenewalProgress = { stage: 'done', because: 'all are new' };
 const working: RenewalProgress = { stage: 'reconciling', because: 'next is cp-1' };
@@ -53,7 +54,7 @@ test.each([
 
 test('if a campaign fails just before a query, its own error is thrown', async () => {
   const refusal = new Error('no such node');
-  const handle = campaign([new QueryRejectedError('FAILED')], refusal);
+  const handle = campaign([new QueryRejectedError(failedStatus)], refusal);
   await expect(waitUntilRecorded(handle, { cluster, query, firstStage: 'asking' })).rejects.toBe(refusal);
 });
 

@@ -13,6 +13,7 @@ const { askForReboot, lookAtReboot, cancelReboot } = fake.activities;
 vi.mock('@temporalio/workflow', async (original) => ({
   ...(await original<typeof Workflow>()),
   ...fake.workflow,
+  workflowInfo: () => ({ workflowType: 'rebootNode' }),
   setHandler: () => undefined,
   condition: async () => undefined,
   CancellationScope: { nonCancellable: (run: () => Promise<void>) => run() },
@@ -66,7 +67,7 @@ test.each<['askForReboot' | 'lookAtReboot', string]>([
 });
 
 test('a run of an older release may have failed to record its request more than 200 times', async () => {
-  fake.workflow.patched.mockReturnValue(false);
+  fake.workflow.patched.mockImplementation((id) => id !== 'failed recordings end a run');
   for (let attempt = 0; attempt < 201; attempt += 1) askForReboot.mockRejectedValueOnce(outage);
   expect(await reboot()).toMatchObject({ stage: 'done' });
   expect(fake.workflow.continueAsNew).not.toHaveBeenCalled();

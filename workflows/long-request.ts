@@ -80,6 +80,11 @@ function isFinal(part: Part, { remedy, code }: Complaint): boolean {
   return remedy === 'never' && (part === 'record' || code === 'StalePlan');
 }
 
+/** Up to release 0.2.0, any failure ended these workflows. True while the history of such a run is replayed. */
+const failedInOlderRelease = (): boolean =>
+  ['rebootNode', 'repairNode', 'replaceNode', 'rotateCertificates'].includes(wf.workflowInfo().workflowType) &&
+  !wf.patched('requests outlast outages');
+
 async function repeat(part: Part, request: LongRequest): Promise<'done' | 'history too long'> {
   const { attemptsPerRun = 200 } = request;
   for (let attempts = 1; ; attempts += 1) {
@@ -102,7 +107,7 @@ async function attemptOnce(part: Part, request: LongRequest): Promise<Pause | 'd
   } catch (error) {
     if (wf.isCancellation(error) || !(error instanceof wf.ActivityFailure)) throw error;
     const complaint = complaintOfFailure(error);
-    if (isFinal(part, complaint)) throw error;
+    if (isFinal(part, complaint) || failedInOlderRelease()) throw error;
     const { message, fix } = complaint;
     request.reportFailure(fix === undefined ? message : `${message} (${fix})`);
     return 'failed';

@@ -1,6 +1,7 @@
 import { CancelledFailure, WorkflowFailedError, type WorkflowHandle } from '@temporalio/client';
 import { describe, expect, test } from 'vitest';
-import { CkeError } from '../../cluster/errors.ts';
+import { followCampaign } from '../../client/follow-campaign.ts';
+import { CkeError, type Complaint } from '../../cluster/errors.ts';
 import { replaceWorkflowId, replacementProgress, type ReplaceNode } from '../../workflows/contracts.ts';
 import type { replaceNode } from '../../workflows/index.ts';
 import { recordHistory } from './record.ts';
@@ -63,6 +64,22 @@ describe('a person cancels a node replacement', () => {
         workflowId: replaceWorkflowId(testCluster.cluster, 'cp-2'),
       });
     });
+  });
+});
+
+test('a replacement outlasts an outage of the management etcd, and fails once a later change supersedes it', async () => {
+  let complaint: Complaint = { code: 'StoreUnavailable', message: 'the store is down', remedy: 'retry' };
+  const lookAtReplacement = () => Promise.reject(new CkeError(complaint));
+  const scripted = scriptActivities({
+    overrides: { acceptDeclaration: async () => ({ revision: 2 }), lookAtReplacement },
+  });
+  await withTestCluster('replace-outage', scripted, async (testCluster) => {
+    const handle = await replace(testCluster);
+    const options = { cluster: testCluster.cluster, query: replacementProgress };
+    const seen = await followCampaign(handle, { ...options, isEnough: ({ because }) => because === complaint.message });
+    expect(seen).toMatchObject({ state: 'running', progress: { stage: 'reconciling', revision: 2 } });
+    complaint = { code: 'StalePlan', message: 'the declaration was changed', remedy: 'never' };
+    await expect(followCampaign(handle, options)).rejects.toMatchObject({ cause: { cause: { type: 'StalePlan' } } });
   });
 });
 
