@@ -8,7 +8,7 @@ import { issuersOf, rotate } from './rotations.ts';
 import { ensureCluster } from '../support/cluster-setup.ts';
 import { apply, cke, cluster, printMeasurement, reconcile, formatSeconds, status } from '../support/harness.ts';
 
-/** Only the riskiest CA, etcd's peer CA: a faulty rotation could cost etcd its quorum. `npm run test:ca` rotates all CAs. */
+/** Only the riskiest CA, etcd's peer CA: a faulty rotation could cost etcd its quorum. crash-rotate-ca.test.ts rotates all CAs. */
 const rotated: readonly Rotatable[] = ['etcd-peer'];
 
 /** A timeout in milliseconds. A rotation takes a few minutes on an idle machine. */
