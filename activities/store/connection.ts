@@ -1,4 +1,4 @@
-import { type ComparatorBuilder, type Etcd3, EtcdPermissionDeniedError } from 'etcd3';
+import { type Etcd3, EtcdPermissionDeniedError } from 'etcd3';
 import { CkeError } from '../../cluster/errors.ts';
 import { openEtcdClient } from '../etcd/client.ts';
 import type { EtcdCredentials } from '../etcd/client.ts';
@@ -32,8 +32,6 @@ export interface StoreConnection {
    * @throws CkeError InvalidRequest when the person's role does not allow the write
    */
   write<T>(call: (client: Etcd3) => Promise<T>): Promise<T>;
-  /** Sends a transaction once, to the endpoint that answered last. Returns whether all its comparisons succeeded. */
-  commit(transaction: (client: Etcd3) => ComparatorBuilder): Promise<boolean>;
   /** Opens a separate client for a long-lived stream, on the endpoint that answered last. The caller must close the client. */
   openStreamClient(): { client: Etcd3; endpoint: string };
   /** Reports that a stream on an endpoint has failed, so that later calls use the next endpoint. */
@@ -88,7 +86,6 @@ export function connectStore(options: StoreOptions): StoreConnection {
       return throwUnavailable(because);
     },
     write,
-    commit: async (transaction) => (await write((each) => transaction(each).commit())).succeeded,
     openStreamClient: () => ({ client: open(preferred()), endpoint: preferred() }),
     reportFailure,
     close() {

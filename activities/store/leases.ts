@@ -3,6 +3,7 @@ import { CkeError } from '../../cluster/errors.ts';
 import type { NodeLease } from '../../cluster/observation.ts';
 import type { StoreConnection } from './connection.ts';
 import { clusterKeys } from './keys.ts';
+import { createRecord, deleteRecord } from './transaction.ts';
 import { readValue } from './value.ts';
 
 /** A lease pauses a single node: reconcile starts nothing on that node until the lease is released. */
@@ -31,9 +32,8 @@ export function storeLeases(connection: StoreConnection, now: () => Date): Lease
     get,
     async grant(cluster, node, { holder, kind, because }) {
       const key = clusterKeys(cluster).lease(node);
-      const value = JSON.stringify({ holder, kind, because, at: now().toISOString() });
-      await connection.commit((client) => client.if(key, 'Create', '==', 0).then(client.put(key).value(value)));
-      const existing = await get(cluster, node);
+      const lease = { holder, ...(kind && { kind }), because, at: now().toISOString() };
+      const existing = await createRecord(connection, { key, schema: leaseSchema }, lease);
       if (existing?.holder === holder) return existing;
       throw new CkeError({
         code: 'StoreConflict',
@@ -45,9 +45,8 @@ export function storeLeases(connection: StoreConnection, now: () => Date): Lease
       });
     },
     async release(cluster, node) {
-      const key = clusterKeys(cluster).lease(node);
       const existing = await get(cluster, node);
-      await connection.commit((client) => client.if(key, 'Create', '!=', 0).then(client.delete().key(key)));
+      await deleteRecord(connection, clusterKeys(cluster).lease(node));
       return existing;
     },
   };

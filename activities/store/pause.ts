@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { StoreConnection } from './connection.ts';
+import { createRecord, deleteRecord } from './transaction.ts';
 import { readValue } from './value.ts';
 
 export interface Pause {
@@ -25,16 +26,9 @@ export function storePauses(connection: StoreConnection, now: () => Date, keyOf:
   return {
     get,
     async set(cluster, { by, because }) {
-      const key = keyOf(cluster);
       const pause: Pause = { by, because, at: now().toISOString() };
-      await connection.commit((client) =>
-        client.if(key, 'Create', '==', 0).then(client.put(key).value(JSON.stringify(pause))),
-      );
-      return (await get(cluster)) ?? pause;
+      return (await createRecord(connection, { key: keyOf(cluster), schema: pauseSchema }, pause)) ?? pause;
     },
-    async clear(cluster) {
-      const key = keyOf(cluster);
-      await connection.commit((client) => client.if(key, 'Create', '!=', 0).then(client.delete().key(key)));
-    },
+    clear: async (cluster) => deleteRecord(connection, keyOf(cluster)),
   };
 }
