@@ -339,6 +339,22 @@ const runs: Run[] = [
   run('observeWorkflow', 'done', named),
   run('certificatesWorkflow', 'done', named),
   run('checkFilesWorkflow', 'done', named),
+
+  ...[
+    run('rebootNode', 'full-run', reboot, { activities: { lookAtReboot: answers(inStage('rebooting')) } }),
+    run('repairNode', 'full-run', repair, { activities: { lookAtRepair: answers(inStage('repairing')) } }),
+    run('changeSecretsKey', 'full-run', asked, {
+      activities: { beginKeyChange, advanceKeyChange: answers(keys('waiting', 'adding')) },
+    }),
+    run('rotateCertificates', 'full-run', asked, { activities: { askForRenewal, lookAtRenewal: answers(goingOn) } }),
+    run('replaceNode', 'full-run', replacement, {
+      activities: { acceptDeclaration, lookAtReplacement: answers(goingOn) },
+    }),
+    run('rotateAuthority', 'full-run', rotation, {
+      activities: { beginRotation: answers(rotating), lookAtRotation: answers(rotationWaits) },
+    }),
+    run('pullImages', 'full-run', pull(201), { activities: { bringImages: answers({ pulled: 1 }) } }),
+  ].map((full): Run => ({ ...full, ends: 'CONTINUED_AS_NEW' })),
 ];
 
 async function cancelWhenDue(handle: WorkflowHandle, cancelAt: NonNullable<Run['cancelAt']>): Promise<void> {
