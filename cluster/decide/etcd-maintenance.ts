@@ -47,7 +47,7 @@ export function maintainEtcd(facts: Facts, members: Placement[]): Contribution {
   const reason =
     verdict.kind === 'allowed'
       ? (whyNotRestartMember(etcd, members, next) ?? whyVersionTooNew(facts))
-      : refusalReason(verdict);
+      : { ...refusalReason(verdict), nodes: [next.node.name, ...(verdict.nodes ?? [])] };
   if (reason !== undefined)
     return {
       ...nothing,
