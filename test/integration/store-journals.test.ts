@@ -54,6 +54,26 @@ test('history drops `until: started` from a wait, because an older release could
   expect(listed?.report.waits).toEqual([starting, approval]);
 });
 
+test('history keeps the nodes of blockers and failed steps, and reads the entries of 0.2.0, which have none', async () => {
+  const cluster = uniqueClusterName();
+  const failure = { step: 'run kubelet on w-1', code: 'CrashLoop', message: 'it dies' };
+  const former = { ...report(1), failed: [failure] };
+  const typed: OperationReport = {
+    ...report(2),
+    failed: [{ ...failure, kind: 'run-component', component: 'kubelet', nodes: ['w-1'] }],
+    blockers: former.blockers.map((blocker) => ({ ...blocker, nodes: ['cp-1'] })),
+  };
+  for (const one of [former, typed]) await store.history.append(cluster, { ...entry(0), report: one });
+  expect((await store.history.list(cluster, 2)).map((one) => one.report)).toEqual([typed, former]);
+});
+
+test('a lease keeps its kind', async () => {
+  const request = { holder: 'alice', kind: 'runtime-change', because: 'any words' } as const;
+  const cluster = uniqueClusterName();
+  await store.leases.grant(cluster, 'w-1', request);
+  expect((await store.records.all(cluster)).leases).toMatchObject({ 'w-1': request });
+});
+
 describe('a certificate that was issued to a person', () => {
   test('is recorded for a year, in time order, and only for its own cluster', async () => {
     const cluster = uniqueClusterName();
