@@ -5,6 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
 import { CkeError } from '../../cluster/errors.ts';
 import { postWebhook, signatureOf, type Delivery } from './post.ts';
+import { webhookTarget } from './target.ts';
 
 interface ReceivedRequest {
   method: string | undefined;
@@ -70,7 +71,7 @@ const delivery = (url: string, overrides: Partial<Delivery> = {}): Delivery => (
   now: 1_767_225_600_000,
   ...overrides,
 });
-const errorTextOf = (call: Promise<void>) =>
+const errorTextOf = (call: Promise<unknown>) =>
   call.then(
     () => 'no error',
     (error: unknown) =>
@@ -124,9 +125,18 @@ describe('a webhook is never called if its URL is', () => {
     ['a URL with credentials', 'https://me:secret@10.0.0.9/', 'credentials'],
     ['a host name without a scheme', 'chat.example', 'not a URL with a host'],
   ])('%s', async (_case, url, because) => {
-    const complaint = await errorTextOf(postWebhook(delivery(url)));
+    // Only the check runs, so that nothing is sent to these addresses even if the check is broken.
+    const complaint = await errorTextOf(webhookTarget('chat', url));
     expect(complaint).toContain(because);
     expect(complaint).not.toContain('secret@');
+  });
+
+  test('denied, although a receiver listens there', async () => {
+    const { requests, port } = await startReceiver(ok);
+    await expect(postWebhook(delivery(`http://me:secret@127.0.0.1:${port}/`))).rejects.toMatchObject({
+      complaint: { code: 'NotificationFailed', remedy: 'never' },
+    });
+    expect(requests).toEqual([]);
   });
 });
 
@@ -144,7 +154,7 @@ describe('delivery fails with a clear error when the receiver', () => {
     ],
     [
       'redirects',
-      (_request, response) => void response.writeHead(302, { location: 'http://169.254.169.254/' }).end(),
+      (_request, response) => void response.writeHead(302, { location: '/elsewhere' }).end(),
       'never: the webhook chat answered 302, a redirect, which is not followed',
     ],
     [
