@@ -58,7 +58,8 @@ async function main(): Promise<void> {
       updateCertificateGauges(observed);
       updateDrainGauges(observed);
     },
-    wake: (cluster, because) => client.workflow.getHandle(clusterWorkflowId(cluster)).signal(wake, { because }),
+    wake: (cluster, because, events) =>
+      client.workflow.getHandle(clusterWorkflowId(cluster)).signal(wake, { because, events }),
     pollClusterQueue: (cluster, signal) => serveQueue({ ...workerOptions, taskQueue: watchQueue(cluster) }, signal),
     stopping: stopping.signal,
     deleteSchedules: (cluster) => deleteSchedules(client, cluster),

@@ -1,4 +1,5 @@
 import type { ApplicationFailure } from '@temporalio/common';
+import type { WatchEvents } from '../activities/contracts/operations.ts';
 import { describeSubject, type PendingApproval } from '../cluster/approval.ts';
 import type { ClusterStatus, ApprovalAnswerInput } from './contracts.ts';
 import { generalActivities } from './proxies.ts';
@@ -14,6 +15,8 @@ export interface WakeEvent {
   because: string;
   /** The name of the person who answered, or the literal string `event`. */
   by: string;
+  /** What `because` describes, if the watch has sent the event. */
+  events?: WatchEvents;
 }
 
 /**

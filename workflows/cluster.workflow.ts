@@ -76,8 +76,8 @@ export async function clusterWorkflow({ cluster, carried }: ClusterInput): Promi
     },
     { validator: (request) => requireNoOtherPlan(state, request) },
   );
-  wf.setHandler(wake, ({ because }) => {
-    state.woken = { at: Date.now(), because, by: 'event' };
+  wf.setHandler(wake, ({ because, events }) => {
+    state.woken = { at: Date.now(), because, by: 'event', ...(events && { events }) };
   });
 
   wf.setHandler(approve, (answer) => recordApprovalAnswer(state, 'approved', answer), {
@@ -140,6 +140,7 @@ function secondsUntilNextOperation({ lastReport, intervalSeconds, setbacks }: Cl
 
 async function runOperation(state: ClusterState): Promise<void> {
   const { cluster, because, requestedBy, requestedTicket, planned } = state;
+  const events = requestedBy === 'event' ? state.woken?.events : undefined;
   delete state.planned;
   Object.assign(state, { state: 'reconciling', runningSince: new Date().toISOString() });
   showDetails(describeCluster(state));
@@ -147,7 +148,14 @@ async function runOperation(state: ClusterState): Promise<void> {
     const { report, intervalSeconds, observedAt, webhooks, shares } = await wf.executeChild(reconcile, {
       workflowId: operationWorkflowId(cluster),
       args: [
-        { cluster, because, requestedBy, ...(planned && { planned }), ...(state.shares && { shares: state.shares }) },
+        {
+          cluster,
+          because,
+          requestedBy,
+          ...(events && { events }),
+          ...(planned && { planned }),
+          ...(state.shares && { shares: state.shares }),
+        },
       ],
       parentClosePolicy: 'REQUEST_CANCEL',
       staticSummary: inMarkdown`reconcile ${cluster}: ${because}`,

@@ -1,6 +1,7 @@
 import { defineQuery, defineSignal, defineUpdate } from '@temporalio/workflow';
 import { defineSearchAttributeKey } from '@temporalio/common';
 import type { RotationInstructions } from '../activities/contracts/campaigns.ts';
+import type { WatchEvents } from '../activities/contracts/operations.ts';
 import type { CertificateScope } from '../cluster/certificates/view.ts';
 import type { PendingApproval } from '../cluster/approval.ts';
 import type { Rotatable, RotationStage } from '../cluster/certificates/trust.ts';
@@ -93,7 +94,7 @@ export const approve = defineUpdate<PendingApproval, [ApprovalAnswerInput]>('app
 export const reject = defineUpdate<PendingApproval, [ApprovalAnswerInput]>('reject');
 
 /** Signals that the cluster should be observed again, because a container exited or a record in the management etcd changed. */
-export const wake = defineSignal<[{ because: string }]>('wake');
+export const wake = defineSignal<[{ because: string; events?: WatchEvents }]>('wake');
 
 export const status = defineQuery<ClusterStatus>('status');
 

@@ -1,8 +1,8 @@
 import * as wf from '@temporalio/workflow';
-import type { Decision } from '../activities/contracts/operations.ts';
+import type { Decision, WatchEvents } from '../activities/contracts/operations.ts';
 import { approvalsConsumedBy } from '../cluster/approval.ts';
 import { recurringStepKinds, describeStep } from '../cluster/steps/step.ts';
-import type { OperationReport, Plan } from '../cluster/plan.ts';
+import type { FailedStep, OperationReport, Plan } from '../cluster/plan.ts';
 import { progress, searchAttributes, type OperationProgress, type ReconcileRequest } from './contracts.ts';
 import { describeProgress } from './details.ts';
 import { createRoundPlanner } from './round-planner.ts';
@@ -17,6 +17,8 @@ const roundsPerRun = 40;
 
 export interface ReconcileInput extends ReconcileRequest {
   cluster: string;
+  /** What `because` describes, if the watch has started the operation. */
+  events?: WatchEvents;
   /** Number of subsets into which a large cluster's nodes are split for observation. Comes from the previous `Decision`. */
   shares?: number;
   /** State that the previous run passed on when it continued as new. `spent` lists the approvals that its last round used. */
@@ -62,9 +64,17 @@ export async function reconcile(input: ReconcileInput): Promise<ReconcileResult>
   let usedApprovals = input.carried?.spent ?? [];
   for (let waitedSeconds = 0, roundsInThisRun = 0; ; roundsInThisRun += 1) {
     const setAside = state.failed.flatMap(({ aside }) => aside);
-    const { requestedBy, because, planned } = input;
+    const { requestedBy, because, events, planned } = input;
     const epochOrPlan = epoch === undefined ? { ...(planned && { planned }) } : { epoch };
-    const round = { cluster, ...epochOrPlan, setAside, requestedBy, because, spent: usedApprovals };
+    const round = {
+      cluster,
+      ...epochOrPlan,
+      setAside,
+      requestedBy,
+      because,
+      ...(events && { events }),
+      spent: usedApprovals,
+    };
     decision = await planRound(round, shares);
     const { plan } = decision;
     ({ epoch, shares } = decision);
@@ -149,9 +159,7 @@ async function concludeOperation({ input, decision, state }: Conclusion): Promis
     outcome: outcomeOf(decision, state.failed),
     rounds: state.round,
     done: state.done.slice(-100),
-    failed: state.failed
-      .slice(-100)
-      .map(({ title, complaint }) => ({ step: title, code: complaint.code, message: complaint.message })),
+    failed: state.failed.slice(-100).map(failedStepOf),
     blockers: plan.blockers,
     waits: plan.waits,
     ...(plan.pending && { pending: plan.pending }),
@@ -169,11 +177,19 @@ async function concludeOperation({ input, decision, state }: Conclusion): Promis
       cluster: input.cluster,
       requestedBy: input.requestedBy,
       because: input.because,
+      ...(input.events && { events: input.events }),
       report,
     });
   }
   const { intervalSeconds, observedAt, webhooks, shares } = decision;
   return { report, intervalSeconds, observedAt, ...(webhooks && { webhooks }), ...(shares && { shares }) };
+}
+
+function failedStepOf({ title, complaint, aside }: UnitFailure): FailedStep {
+  const { step: kind, component } = aside[0] ?? {};
+  const nodes = [...new Set([...aside, complaint].flatMap(({ node = [] }) => node))];
+  const { code, message } = complaint;
+  return { step: title, code, message, ...(kind && { kind }), ...(component && { component }), nodes };
 }
 
 /** Returns the first step that would run if the cluster were not paused. The person who resumes the cluster sees this step. */

@@ -171,3 +171,21 @@ describe('the long-running workflow of a cluster (the entity)', () => {
     });
   });
 });
+
+test('the events of a wake signal reach the operation that it starts, and no later one', async () => {
+  const recorded: unknown[] = [];
+  const scripted = scriptActivities({
+    overrides: { finishOperation: async (input) => void recorded.push(input.events) },
+  });
+  await withTestCluster('wake-events', scripted, async (testCluster) => {
+    await testCluster.waitForTicket(await testCluster.request());
+    const events = { first: [{ kind: 'declaration' as const, because: 'any words' }], more: 0 };
+    await testCluster.client.workflow
+      .getHandle(clusterWorkflowId(testCluster.cluster))
+      .signal(wake, { because: 'any words', events });
+    await until('the operation is recorded', async () => recorded[0]);
+    await testCluster.waitForTicket(await testCluster.request());
+    expect(scripted.looks.map((look) => look.events)).toEqual([undefined, events, undefined]);
+    expect(recorded).toEqual([events]);
+  });
+});

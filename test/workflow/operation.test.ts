@@ -37,7 +37,11 @@ describe('an operation', () => {
     await withTestCluster('set-aside', scripted, async (testCluster) => {
       const { lastReport } = await testCluster.waitForTicket(await testCluster.request());
       const titles = ['cp-1', 'cp-3'].map((node) => `update attributes of ${node}: a label is missing`);
-      expect(lastReport).toMatchObject({ outcome: 'failed', done: titles, failed: [{ code: 'CrashLoop' }] });
+      expect(lastReport).toMatchObject({
+        outcome: 'failed',
+        done: titles,
+        failed: [{ code: 'CrashLoop', kind: 'update-node-attributes', nodes: ['cp-2'] }],
+      });
       expect(scripted.looks[0]?.setAside).toEqual([]);
       expect(scripted.looks[1]?.setAside).toMatchObject([{ step: 'update-node-attributes', node: 'cp-2' }]);
       await recordHistory({
@@ -59,7 +63,13 @@ describe('an operation', () => {
       const { lastReport } = await testCluster.waitForTicket(await testCluster.request());
       expect(lastReport?.outcome).toBe('failed');
       expect(lastReport?.failed).toEqual([
-        { step: 'update attributes of cp-1: a label is missing', code: 'VaultSealed', message: 'Vault is sealed' },
+        {
+          step: 'update attributes of cp-1: a label is missing',
+          code: 'VaultSealed',
+          message: 'Vault is sealed',
+          kind: 'update-node-attributes',
+          nodes: ['cp-1'],
+        },
       ]);
       expect(scripted.calls).toHaveLength(4);
       await recordHistory({
