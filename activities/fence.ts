@@ -1,6 +1,6 @@
 import { asyncLocalStorage, Context } from '@temporalio/activity';
 import { CkeError } from '../cluster/errors.ts';
-import type { Mandate } from './contracts/mandates.ts';
+import type { Mandate } from '../cluster/reconcile/mandates.ts';
 import type { Epochs } from './store/epoch.ts';
 import { wasAttemptFrozen } from './freeze-detector.ts';
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-import '../activities/require-node.ts';
-import '../activities/compile-cache.ts';
+import '../activities/manager/require-node.ts';
+import '../activities/manager/compile-cache.ts';
 
 await import('./run.ts');

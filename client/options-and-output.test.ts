@@ -2,15 +2,15 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import type { Declaration } from '../cluster/declaration/declaration.ts';
-import { parseDeclaration } from '../cluster/declaration/parse.ts';
+import { parseDeclaration } from '../cluster/declaration/parse/parse.ts';
 import { changesBetween } from '../cluster/declaration/differences.ts';
-import { checkLine } from './checks.ts';
-import { selectCluster } from './cluster-name.ts';
-import { historyText } from './commands/history.ts';
-import { kubeconfigText } from './commands/kubeconfig.ts';
-import { kubeconfigLifetimeHours } from './options.ts';
-import { plain } from './paint.ts';
-import { reportText } from './report.ts';
+import { checkLine } from './manager/checks.ts';
+import { selectCluster } from './session/cluster-name.ts';
+import { historyText } from './reconcile/history.ts';
+import { kubeconfigText } from './access/kubeconfig.ts';
+import { kubeconfigLifetimeHours } from './cli/options.ts';
+import { plain } from './terminal/paint.ts';
+import { reportText } from './reconcile/report.ts';
 
 describe('choosing the cluster', () => {
   test('the named cluster is chosen, or else the only cluster', () => {

@@ -1,9 +1,9 @@
 import process from 'node:process';
 import { CommanderError } from 'commander';
-import { exitCodes } from './exit-codes.ts';
-import { paintFor } from './paint.ts';
+import { exitCodes } from './cli/exit-codes.ts';
+import { paintFor } from './terminal/paint.ts';
 import { program } from './program.ts';
-import { stderr } from './terminal.ts';
+import { stderr } from './terminal/terminal.ts';
 
 /** Runs the command that the arguments name, and sets the exit code of the process. A failure is printed, not thrown. */
 export async function runCommand(args: readonly string[]): Promise<void> {
@@ -13,7 +13,7 @@ export async function runCommand(args: readonly string[]): Promise<void> {
     if (error instanceof CommanderError) {
       process.exitCode = error.exitCode === 0 ? exitCodes.ok : exitCodes.failed;
     } else {
-      const { explainFailure } = await import('./failure.ts');
+      const { explainFailure } = await import('./cli/failure.ts');
       printError(explainFailure(error));
       process.exitCode = exitCodes.failed;
     }

@@ -1,7 +1,7 @@
 import process, { argv } from 'node:process';
 import { describeFileError } from '../cluster/file-errors.ts';
-import { exitCodes } from './exit-codes.ts';
-import { exitOnSignals } from './interrupt.ts';
+import { exitCodes } from './cli/exit-codes.ts';
+import { exitOnSignals } from './cli/interrupt.ts';
 import { printError, runCommand } from './run-command.ts';
 
 /** Hides the deprecation warnings of libraries, which are not meant for operators. */

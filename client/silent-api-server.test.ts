@@ -2,16 +2,18 @@ import { randomInt } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { createKubernetes } from '../activities/kubernetes/kubernetes.ts';
 import { ports } from '../cluster/components/endpoint.ts';
-import { declare } from '../cluster/decide/testing/fleet.ts';
+import { declare } from '../cluster/reconcile/testing/fleet.ts';
 import { startSilentServer } from '../test/fixtures/silent-server.ts';
-import { explainFailure } from './failure.ts';
-import { createDrainDeps } from './drain-deps.ts';
+import { explainFailure } from './cli/failure.ts';
+import { createDrainDeps } from './nodes/drain-deps.ts';
 
 /** Time limit of one request. docs/manager/client.md promises two minutes for a whole command. */
 const limitMs = 30_000;
 
 const credentials = { ca: '', certificate: '', privateKey: '' };
-vi.mock('../activities/credentials.ts', () => ({ ownCredentials: () => ({ kubernetes: async () => credentials }) }));
+vi.mock('../activities/access/own-credentials.ts', () => ({
+  ownCredentials: () => ({ kubernetes: async () => credentials }),
+}));
 
 const address = `127.${randomInt(10, 250)}.${randomInt(1, 250)}.9`;
 const { nodes, ...rest } = declare();

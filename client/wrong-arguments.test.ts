@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { document } from '../cluster/declaration/testing/minimal.ts';
-import { explainFailure } from './failure.ts';
+import { explainFailure } from './cli/failure.ts';
 import { program } from './program.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'cke-wrong-arguments-'));

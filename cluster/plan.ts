@@ -1,8 +1,8 @@
-import type { PendingApproval } from './approval.ts';
+import type { PendingApproval } from './approvals/approval.ts';
 import type { Component } from './components/component.ts';
 import type { ErrorCode } from './errors.ts';
 import { describeResource, type ResourceKey } from './resources/user/resource-key.ts';
-import type { Step } from './steps/step.ts';
+import type { Step } from './reconcile/step.ts';
 
 /** Why a needed change is not being made. A plan with blockers is never `converged`. */
 export interface Blocker {

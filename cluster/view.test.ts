@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { decide } from './decide/decide.ts';
-import { converged } from './decide/testing/fleet.ts';
+import { decide } from './reconcile/decide.ts';
+import { converged } from './reconcile/testing/fleet.ts';
 import { viewCluster } from './view.ts';
 import { isClusterHealthy } from './health.ts';
 

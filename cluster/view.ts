@@ -14,12 +14,12 @@ import type {
   Observation,
   UnreachableNode,
 } from './observation.ts';
-import { viewReboots, type RebootView } from './reboot.ts';
-import { isOpenOrFailed, viewRepairs, type RepairView } from './repair.ts';
-import { deprecatedRuntimes, type OldRuntime } from './node-needs/old-runtimes.ts';
+import { viewReboots, type RebootView } from './maintenance/reboot.ts';
+import { isOpenOrFailed, viewRepairs, type RepairView } from './maintenance/repair.ts';
+import { deprecatedRuntimes, type OldRuntime } from './nodes/needs/old-runtimes.ts';
 import type { DnsHealth, NetworkHealth } from './resources/built-in/pod-health.ts';
-import { driftOnNode } from './decide/node-drift.ts';
-import { wantedSpec } from './decide/wanted-spec.ts';
+import { driftOnNode } from './components/rollout/node-drift.ts';
+import { wantedSpec } from './components/rollout/wanted-spec.ts';
 
 /** Summary of an observation, small enough for a Temporal payload. The commands `status`, `nodes` and `why` print it. */
 export interface ClusterView {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { LabError } from './errors.ts';
 import { deleteLink } from './network.ts';
 import { removeCgroup } from './node/cgroups.ts';
-import { destroyNode } from './nodes.ts';
+import { destroyNode } from './node/nodes.ts';
 import { stopProcess } from './processes.ts';
 import type { Progress } from './progress.ts';
 import { serverNames } from './servers/server.ts';

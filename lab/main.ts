@@ -2,7 +2,7 @@ import { stdout } from 'node:process';
 import { spawnSync } from 'node:child_process';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { explain, LabError } from './errors.ts';
-import { moreImages } from './images.ts';
+import { moreImages } from './images/images.ts';
 import { openLab } from './lab.ts';
 import type { Lab } from './lab.ts';
 import { Progress } from './progress.ts';

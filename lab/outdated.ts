@@ -4,7 +4,7 @@ import Table from 'cli-table3';
 import { maxSatisfying } from 'semver';
 import { tryRun } from './command.ts';
 import { explain } from './errors.ts';
-import { imageRecipes } from './images.ts';
+import { imageRecipes } from './images/images.ts';
 import { repository } from './state.ts';
 import { modules, currentVersions } from './versions.ts';
 

@@ -4,7 +4,7 @@ import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
 import { z } from 'zod';
 import type { LabAddresses } from './addresses.ts';
 import { LabError } from './errors.ts';
-import type { moreImages } from './images.ts';
+import type { moreImages } from './images/images.ts';
 import { setups, systems } from './systems.ts';
 import type { MachineKind } from './systems.ts';
 

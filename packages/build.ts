@@ -19,7 +19,7 @@ function run(script: string, ...args: string[]): void {
 /** The package.json of cke-client. It depends only on the packages that the client's files import, at the checkout's versions. */
 function clientPackage(): object {
   const imports = importsOf(['cluster', 'workflows', 'activities', 'client']);
-  const loaded = ['client/main.ts', 'workflows/failure-converter.ts'].flatMap((file) => [
+  const loaded = ['client/main.ts', 'workflows/manager/failure-converter.ts'].flatMap((file) => [
     ...loadedFrom(file, imports).keys(),
   ]);
   return {

@@ -6,10 +6,10 @@ import { join } from 'node:path';
 import { env, execPath } from 'node:process';
 import { promisify } from 'node:util';
 import { bundleWorkflowCode, DefaultLogger } from '@temporalio/worker';
-import { modulePath } from '../activities/module-path.ts';
+import { modulePath } from '../activities/manager/module-path.ts';
 
 /** Path of the failure converter's module. The bundle includes the module, and the worker also loads it as a file. */
-export const failureConverterPath = modulePath('../workflows/failure-converter', import.meta.url);
+export const failureConverterPath = modulePath('../workflows/manager/failure-converter', import.meta.url);
 
 /** Path of the prebuilt bundle. A released package contains this file, but a git checkout does not. */
 const packagedBundlePath = join(import.meta.dirname, 'workflow-bundle.js');
@@ -40,8 +40,8 @@ export async function buildWorkflowBundle(): Promise<string> {
   const { code } = await bundleWorkflowCode({
     workflowsPath: modulePath('../workflows/index', import.meta.url),
     failureConverterPath,
-    payloadConverterPath: modulePath('../workflows/payload-converter', import.meta.url),
-    workflowInterceptorModules: [modulePath('../workflows/interceptors', import.meta.url)],
+    payloadConverterPath: modulePath('../workflows/manager/payload-converter', import.meta.url),
+    workflowInterceptorModules: [modulePath('../workflows/manager/interceptors', import.meta.url)],
     logger: new DefaultLogger('WARN'),
     // Leaves sources out of the source map, because a worker keeps several copies of the bundle in memory. Stack traces still name files
     // and lines.

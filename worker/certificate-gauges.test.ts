@@ -1,6 +1,6 @@
 import { Registry } from 'prom-client';
 import { expect, test } from 'vitest';
-import { vaultKmsEncryption, converged, declare, requireObservedNode } from '../cluster/decide/testing/fleet.ts';
+import { vaultKmsEncryption, converged, declare, requireObservedNode } from '../cluster/reconcile/testing/fleet.ts';
 import { registerCertificateGauges } from './certificate-gauges.ts';
 
 const labels = 'cluster="test",node="cp-1",component="vault-kms",kind="vault-kms"';

@@ -1,6 +1,6 @@
 import { Gauge, type Registry } from 'prom-client';
-import { managerCertificates } from '../activities/manager-certificates.ts';
-import type { Settings } from '../activities/settings.ts';
+import { managerCertificates } from '../activities/manager/manager-certificates.ts';
+import type { Settings } from '../activities/manager/settings.ts';
 import { lifetimesOf, renewsAt } from '../cluster/certificates/expiry.ts';
 import { allHeldCertificates } from '../cluster/certificates/held.ts';
 import type { Declaration } from '../cluster/declaration/declaration.ts';

@@ -1,6 +1,6 @@
 import { Registry } from 'prom-client';
 import { expect, test } from 'vitest';
-import { converged, declare } from '../cluster/decide/testing/fleet.ts';
+import { converged, declare } from '../cluster/reconcile/testing/fleet.ts';
 import { drainGauges } from './drain-gauges.ts';
 
 test('gauges show a drain’s start time and refused evictions, and a reboot’s postponements, until drain and reboot end', async () => {

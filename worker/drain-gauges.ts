@@ -1,7 +1,7 @@
 import { Gauge, type Registry } from 'prom-client';
 import type { Declaration } from '../cluster/declaration/declaration.ts';
 import type { Observation } from '../cluster/observation.ts';
-import { machineName } from '../cluster/repair.ts';
+import { machineName } from '../cluster/maintenance/repair.ts';
 
 interface ObservedCluster {
   declaration: Declaration;

@@ -1,6 +1,6 @@
 import { createServer, type Server } from 'node:http';
 import { collectDefaultMetrics, Registry } from 'prom-client';
-import { listenAt } from '../activities/listen.ts';
+import { listenAt } from '../activities/manager/listen.ts';
 
 /** Milliseconds between two samples of the event loop's delay. Each sample wakes the worker, which is idle most of the time. */
 const eventLoopMonitoringPrecision = 20;

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { createServer, isIP, type Server } from 'node:net';
 import { pipeline } from 'node:stream';
 import { connect } from 'node:tls';
-import type { TemporalSettings } from '../activities/settings.ts';
+import type { TemporalSettings } from '../activities/manager/settings.ts';
 
 const minute = 60_000;
 const day = 1_440 * minute;

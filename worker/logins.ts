@@ -1,12 +1,12 @@
 import { X509Certificate } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { loadSettings } from '../activities/settings.ts';
+import { loadSettings } from '../activities/manager/settings.ts';
 import { createStore } from '../activities/store/store.ts';
 import { CkeError, describeComplaint } from '../cluster/errors.ts';
 import { escapeControlCharacters } from '../cluster/foreign-text.ts';
 import { commonNameOf } from './client-port.ts';
 import { serveLegacyLoginProxy, legacyLoginsExpireAt } from './legacy-logins.ts';
-import { etcdCredentials } from '../activities/pem-files.ts';
+import { etcdCredentials } from '../activities/manager/pem-files.ts';
 import { onRenewal, certificateRenewedMessage } from './renewed-certificates.ts';
 import { serveTemporalGateway } from './temporal-gateway.ts';
 

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import type { Settings } from '../activities/settings.ts';
+import type { Settings } from '../activities/manager/settings.ts';
 
 const pollMilliseconds = 10_000;
 

@@ -1,5 +1,5 @@
 import type { Client } from '@temporalio/client';
-import { deleteSchedule } from '../activities/schedules.ts';
+import { deleteSchedule } from '../activities/manager/schedules.ts';
 import { scheduledTypes, scheduleId } from '../workflows/table.ts';
 
 /** Deletes the Temporal Schedules of a cluster, if they exist. */

@@ -8,7 +8,7 @@ import {
   status,
 } from '@grpc/grpc-js';
 import { personOf } from '../activities/store/people.ts';
-import type { PersonRole } from '../activities/vault/person-roles.ts';
+import type { PersonRole } from '../activities/access/vault/person-roles.ts';
 import { callerOf, type TlsCredentials, type ClientPort, commonNameOf, openClientPort } from './client-port.ts';
 import { encodeWithSender, roleAllowsRequest, allowedMethods } from './temporal-rights.ts';
 

@@ -1,6 +1,6 @@
 import proto from '@temporalio/proto';
 import { expect, test } from 'vitest';
-import type { PersonRole } from '../activities/vault/person-roles.ts';
+import type { PersonRole } from '../activities/access/vault/person-roles.ts';
 import { workflowTable } from '../workflows/table.ts';
 import { allowedMethods, roleAllowsRequest } from './temporal-rights.ts';
 

@@ -1,6 +1,6 @@
 import proto, { type temporal } from '@temporalio/proto';
-import type { PersonRole } from '../activities/vault/person-roles.ts';
-import { headersWithSender } from '../workflows/sender.ts';
+import type { PersonRole } from '../activities/access/vault/person-roles.ts';
+import { headersWithSender } from '../workflows/manager/sender.ts';
 import { workflowTable } from '../workflows/table.ts';
 
 const api = proto.temporal.api.workflowservice.v1;

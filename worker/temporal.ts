@@ -5,9 +5,9 @@ import type { DataConverter } from '@temporalio/common';
 import { NativeConnection, Runtime, Worker } from '@temporalio/worker';
 import { CkeError } from '../cluster/errors.ts';
 import type { Activities } from '../activities/contracts/activities.ts';
-import { temporalTls } from '../activities/pem-files.ts';
-import type { TemporalSettings } from '../activities/settings.ts';
-import { workerIdentity } from '../activities/version.ts';
+import { temporalTls } from '../activities/manager/pem-files.ts';
+import type { TemporalSettings } from '../activities/manager/settings.ts';
+import { workerIdentity } from '../activities/manager/version.ts';
 
 /** Maximum number of concurrent activities. The limit is high because most activities only wait for remote machines. */
 const concurrentActivities = 200;

@@ -1,8 +1,8 @@
 import type { Payload, PayloadCodec } from '@temporalio/common';
-import { keyIdOf } from '../activities/payloads/sealed.ts';
-import { unencryptedMark } from '../workflows/payload-converter.ts';
+import { keyIdOf } from '../activities/manager/payloads/sealed.ts';
+import { unencryptedMark } from '../workflows/manager/payload-converter.ts';
 
-/** Wraps a payload codec so that decoding marks unencrypted payloads. `workflows/interceptors.ts` refuses inputs that have this mark. */
+/** Wraps a payload codec so that decoding marks unencrypted payloads. `workflows/manager/interceptors.ts` refuses inputs that have this mark. */
 export function markUnencrypted(codec: PayloadCodec): PayloadCodec {
   return {
     encode: (payloads) => codec.encode(payloads),

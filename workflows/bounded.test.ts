@@ -2,7 +2,7 @@ import { setImmediate } from 'node:timers/promises';
 import { CancelledFailure } from '@temporalio/common';
 import { expect, test, vi } from 'vitest';
 import { mapBounded } from './bounded.ts';
-import { sshKeyWorkflow } from './ssh-key.workflow.ts';
+import { sshKeyWorkflow } from './access/ssh-key.workflow.ts';
 
 const cancellation = new CancelledFailure('cancelled');
 

@@ -1,4 +1,4 @@
-import { describeSubject, type PendingApproval } from '../cluster/approval.ts';
+import { describeSubject, type PendingApproval } from '../cluster/approvals/approval.ts';
 import { joinMarkdown, inMarkdown, type Markdown } from '../cluster/foreign-text.ts';
 import type { Blocker, OperationReport, Wait } from '../cluster/plan.ts';
 import type { ClusterStatus, OperationProgress, RotationProgress } from './contracts.ts';

@@ -2,7 +2,7 @@ import { ActivityFailure, ApplicationFailure, CancelledFailure } from '@temporal
 import type * as Workflow from '@temporalio/workflow';
 import { beforeEach, expect, test, vi } from 'vitest';
 import type { ErrorCode, Remedy } from '../cluster/errors.ts';
-import { rebootNode } from './reboot-node.workflow.ts';
+import { rebootNode } from './maintenance/reboot-node.workflow.ts';
 
 const fake = vi.hoisted(() => ({
   activities: { askForReboot: vi.fn(), lookAtReboot: vi.fn(), cancelReboot: vi.fn() },
@@ -19,7 +19,7 @@ vi.mock('@temporalio/workflow', async (original) => ({
   CancellationScope: { nonCancellable: (run: () => Promise<void>) => run() },
 }));
 vi.mock('./proxies.ts', () => ({ generalActivities: fake.activities }));
-vi.mock('./wake.ts');
+vi.mock('./reconcile/wake.ts');
 
 beforeEach(() => {
   vi.resetAllMocks();

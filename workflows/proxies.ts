@@ -19,7 +19,7 @@ import type {
 } from '../activities/contracts/campaigns.ts';
 import type { InventoryActivities } from '../activities/contracts/inventory.ts';
 import type { PeopleActivities } from '../activities/contracts/people.ts';
-import type { StepActivities } from '../activities/contracts/steps.ts';
+import type { StepActivities } from '../cluster/reconcile/step-activities.ts';
 import { watchQueue } from './contracts.ts';
 import { summaryOf, type ActivitySummaryInput } from './summaries.ts';
 

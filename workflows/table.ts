@@ -2,7 +2,7 @@
  * Every workflow type: its id, the role that may start it, and its summary in the Web UI. The compiler checks the table against
  * `index.ts`. Only types are imported from there, so the client can use the table without loading workflow code.
  */
-import type { PersonRole } from '../activities/vault/person-roles.ts';
+import type { PersonRole } from '../activities/access/vault/person-roles.ts';
 import { inMarkdown, type Markdown } from '../cluster/foreign-text.ts';
 import {
   backupWorkflowId,

@@ -1,6 +1,6 @@
-import { subscriptionsOf } from '../../cluster/notification.ts';
+import { subscriptionsOf } from '../../cluster/notifications/notification.ts';
 import type { BackupActivities } from '../contracts/operations.ts';
-import type { AcceptedDeclarations } from '../declarations.ts';
+import type { AcceptedDeclarations } from '../reconcile/declarations.ts';
 import type { Vault } from '../vault/vault.ts';
 import { backUp, copyToBucket, type BackupDeps } from './snapshots.ts';
 

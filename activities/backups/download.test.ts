@@ -2,7 +2,7 @@ import { readdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { declare } from '../../cluster/decide/testing/fleet.ts';
+import { declare } from '../../cluster/reconcile/testing/fleet.ts';
 import { requireSnapshot, type DownloadDeps } from './download.ts';
 import { startBucketService } from './testing/bucket-service.ts';
 

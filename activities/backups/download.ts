@@ -4,7 +4,7 @@ import { hostname } from 'node:os';
 import { basename, join } from 'node:path';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { megabytes } from '../../cluster/etcd/backup.ts';
+import { megabytes } from '../../cluster/backups/backup.ts';
 import type { Vault } from '../vault/vault.ts';
 import {
   requireSnapshotFile,

@@ -2,8 +2,8 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test, vi } from 'vitest';
-import { declare } from '../../cluster/decide/testing/fleet.ts';
-import type { BackupRecord } from '../../cluster/etcd/backup.ts';
+import { declare } from '../../cluster/reconcile/testing/fleet.ts';
+import type { BackupRecord } from '../../cluster/backups/backup.ts';
 import { drillActivities } from './drill.ts';
 import { locationOfLocalPath } from './snapshot-file.ts';
 

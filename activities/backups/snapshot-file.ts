@@ -5,7 +5,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { checksumBytes, checksumMatches, endsInChecksum } from '../../cluster/etcd/snapshot.ts';
+import { checksumBytes, checksumMatches, endsInChecksum } from '../../cluster/backups/snapshot.ts';
 import type { Verdict } from '../../cluster/etcd/verdict.ts';
 import { describeFileError } from '../../cluster/file-errors.ts';
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
-import type { Backup, BackupRecord } from '../../cluster/etcd/backup.ts';
+import type { Backup, BackupRecord } from '../../cluster/backups/backup.ts';
 import { locationOfLocalPath } from './snapshot-file.ts';
 import { copyToBucket } from './snapshots.ts';
 import { startBucketService } from './testing/bucket-service.ts';

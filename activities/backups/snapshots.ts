@@ -1,11 +1,11 @@
 import { hostname } from 'node:os';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { withBackup, type Backup, type TakenBackup } from '../../cluster/etcd/backup.ts';
-import type { OwnCredentials } from '../credentials.ts';
+import { withBackup, type Backup, type TakenBackup } from '../../cluster/backups/backup.ts';
+import type { OwnCredentials } from '../access/own-credentials.ts';
 import type { EtcdClusters } from '../etcd/clusters.ts';
 import type { SnapshotOptions } from '../etcd/snapshot.ts';
-import { etcdAccessOf } from '../steps/etcd-access.ts';
+import { etcdAccessOf } from '../etcd/steps/access.ts';
 import type { Store } from '../store/store.ts';
 import type { Vault } from '../vault/vault.ts';
 import { pathOnThisMachine, locationOfLocalPath } from './snapshot-file.ts';

@@ -1,4 +1,4 @@
-import type { EtcdUser } from '../../cluster/etcd/user.ts';
+import type { EtcdUser } from '../../cluster/access/etcd-user.ts';
 
 /** Activities that give applications access to the cluster's own etcd. */
 export interface EtcdUserActivities {

@@ -20,7 +20,7 @@ import type {
 } from './campaigns.ts';
 import type { InventoryActivities } from './inventory.ts';
 import type { PeopleActivities } from './people.ts';
-import type { StepActivities } from './steps.ts';
+import type { StepActivities } from '../../cluster/reconcile/step-activities.ts';
 
 export type Activities = OperationActivities &
   ApprovalActivities &

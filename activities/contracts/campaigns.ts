@@ -1,11 +1,11 @@
 import type { CertificateScope } from '../../cluster/certificates/view.ts';
 import type { PodPolicy, Rotatable, Rotation, RotationStage } from '../../cluster/certificates/trust.ts';
-import type { NodesToClean, EtcdDataPolicy, UncleanedNode } from '../../cluster/destruction.ts';
-import type { RebootStage } from '../../cluster/reboot.ts';
-import type { RepairStage } from '../../cluster/repair.ts';
+import type { NodesToClean, EtcdDataPolicy, UncleanedNode } from '../../cluster/nodes/destruction.ts';
+import type { RebootStage } from '../../cluster/maintenance/reboot.ts';
+import type { RepairStage } from '../../cluster/maintenance/repair.ts';
 import type { KeyChangeStage } from '../../cluster/encryption/key-change.ts';
-import type { Mandate, NodeMandate } from './mandates.ts';
-import type { DepartureActivities } from './steps.ts';
+import type { Mandate, NodeMandate } from '../../cluster/reconcile/mandates.ts';
+import type { DepartureActivities } from '../../cluster/reconcile/step-activities.ts';
 
 /** Activities that destroy a whole cluster. Each of them fails unless the store records that a person requested the destruction. */
 export interface DestructionActivities {

@@ -1,5 +1,5 @@
 import type { InventoryRun } from '../../cluster/inventory/inventory-run.ts';
-import type { Notification, Subscription } from '../../cluster/notification.ts';
+import type { Notification, Subscription } from '../../cluster/notifications/notification.ts';
 import type { RepairOrder } from './campaigns.ts';
 
 export interface InventoryOrder {

@@ -13,13 +13,13 @@ import {
 import { cipherRolloutState, type CipherRolloutState } from '../../cluster/encryption/cipher-rollout.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import type { Observation } from '../../cluster/observation.ts';
-import { approvalFacts } from '../approvals.ts';
+import { approvalFacts } from '../approvals/approvals.ts';
 import type { EncryptionActivities, KeyChangeCheckResult } from '../contracts/campaigns.ts';
-import type { OwnCredentials } from '../credentials.ts';
-import type { AcceptedDeclarations } from '../declarations.ts';
+import type { OwnCredentials } from '../access/own-credentials.ts';
+import type { AcceptedDeclarations } from '../reconcile/declarations.ts';
 import type { EtcdClusters } from '../etcd/clusters.ts';
 import type { Kubernetes } from '../kubernetes/kubernetes.ts';
-import type { ClusterObserver } from '../observe/deps.ts';
+import type { ClusterObserver } from '../reconcile/observe/deps.ts';
 import type { Store } from '../store/store.ts';
 import type { Vault } from '../vault/vault.ts';
 import { ensureEncryptionRecord } from './first-record.ts';

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
-import { vaultKmsEncryption, declare } from '../../cluster/decide/testing/fleet.ts';
-import type { KmsKeyId } from '../kubernetes/kms-key-id.ts';
+import { vaultKmsEncryption, declare } from '../../cluster/reconcile/testing/fleet.ts';
+import type { KmsKeyId } from './kms-key-id.ts';
 import { whyKmsVersionNotInUse } from './kms-version-in-use.ts';
 
 const hashOf = (version: string): KmsKeyId => ({

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { controlPlanes } from '../../cluster/declaration/nodes.ts';
-import type { OwnCredentials } from '../credentials.ts';
+import type { OwnCredentials } from '../access/own-credentials.ts';
 import type { Kubernetes } from '../kubernetes/kubernetes.ts';
 
 interface KmsVersionCheck {

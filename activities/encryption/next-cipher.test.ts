@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { vaultKmsEncryption, declare } from '../../cluster/decide/testing/fleet.ts';
+import { vaultKmsEncryption, declare } from '../../cluster/reconcile/testing/fleet.ts';
 import type { EncryptionRecord } from '../../cluster/encryption/key-change.ts';
 import type { Stored } from '../store/value.ts';
 import { rotateTransitKeyAgain } from './rotate-transit-key.ts';

@@ -2,7 +2,7 @@ import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { hasStaleWrappedKey, isWrittenWith, type Cipher } from '../../cluster/encryption/cipher.ts';
 import type { RewriteInput } from '../contracts/campaigns.ts';
 import { serversOf } from '../kubernetes/servers-of.ts';
-import { etcdAccessOf } from '../steps/etcd-access.ts';
+import { etcdAccessOf } from '../etcd/steps/access.ts';
 import { rotateTransitKeyAgain } from './rotate-transit-key.ts';
 import type { KeyChangeDeps } from './key-change.ts';
 

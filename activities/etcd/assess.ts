@@ -1,4 +1,4 @@
-import { isCaughtUp } from '../../cluster/etcd/addition.ts';
+import { isCaughtUp } from '../../cluster/etcd/membership/addition.ts';
 import type { EtcdMember } from '../../cluster/observation.ts';
 import type { ListedMember } from './gateway.ts';
 import type { Probe } from './probe.ts';

@@ -3,7 +3,7 @@ import { requireAllowed } from '../../cluster/etcd/require-allowed.ts';
 import { leaderOf } from '../../cluster/etcd/quorum.ts';
 import type { ObservedEtcd } from '../../cluster/etcd/quorum.ts';
 import { mayMoveLeader } from '../../cluster/etcd/restart.ts';
-import type { EtcdUser } from '../../cluster/etcd/user.ts';
+import type { EtcdUser } from '../../cluster/access/etcd-user.ts';
 import type { EtcdObservation } from '../../cluster/observation.ts';
 import { createProber } from './probe.ts';
 import { createSyncTracker } from './sync-tracker.ts';

@@ -1,10 +1,14 @@
-import type { LearnerAddition, LearnerPromotion } from '../../cluster/etcd/addition.ts';
-import { mayAddLearner, mayPromote } from '../../cluster/etcd/addition.ts';
+import type { LearnerAddition, LearnerPromotion } from '../../cluster/etcd/membership/addition.ts';
+import { mayAddLearner, mayPromote } from '../../cluster/etcd/membership/addition.ts';
 import { requireAllowed } from '../../cluster/etcd/require-allowed.ts';
 import { leaderOf, memberById } from '../../cluster/etcd/quorum.ts';
 import type { ObservedEtcd } from '../../cluster/etcd/quorum.ts';
-import type { FailedVoterRemoval, HealthyVoterRemoval, LearnerRemoval } from '../../cluster/etcd/removal.ts';
-import { mayRemoveFailedVoter, mayRemoveHealthyVoter, mayRemoveLearner } from '../../cluster/etcd/removal.ts';
+import type { FailedVoterRemoval, HealthyVoterRemoval, LearnerRemoval } from '../../cluster/etcd/membership/removal.ts';
+import {
+  mayRemoveFailedVoter,
+  mayRemoveHealthyVoter,
+  mayRemoveLearner,
+} from '../../cluster/etcd/membership/removal.ts';
 import type { Verdict } from '../../cluster/etcd/verdict.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import type { EtcdMember } from '../../cluster/observation.ts';

@@ -1,4 +1,4 @@
-import { peerUrl } from '../../cluster/components/etcd.ts';
+import { peerUrl } from '../../cluster/components/specs/etcd.ts';
 import { compareMemberLists } from '../../cluster/etcd/agreement.ts';
 import { quorum } from '../../cluster/etcd/quorum.ts';
 import type { EtcdMember, EtcdObservation, EtcdRecord } from '../../cluster/observation.ts';

@@ -4,7 +4,7 @@ import { mkdir, open, readdir, rename, rm, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { Transform } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { checksumBytes, isReliableSnapshot } from '../../cluster/etcd/snapshot.ts';
+import { checksumBytes, isReliableSnapshot } from '../../cluster/backups/snapshot.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import { downloadSuffix } from '../backups/snapshot-file.ts';
 import { openEtcdClient } from './client.ts';

@@ -1,4 +1,4 @@
-import { requireSafeEtcdUser, type EtcdUser } from '../../cluster/etcd/user.ts';
+import { requireSafeEtcdUser, type EtcdUser } from '../../cluster/access/etcd-user.ts';
 import type { EtcdGateway } from './gateway.ts';
 import { ensureRole, ensureUser } from './grants.ts';
 

@@ -1,6 +1,6 @@
 import { generatedText } from '../../cluster/declaration/inventory-template.ts';
 import type { NodeEntry } from '../../cluster/inventory/node-of-machine.ts';
-import { shortHashOf } from '../approvals.ts';
+import { shortHashOf } from '../approvals/approvals.ts';
 
 const heading = /^# Generated from an inventory \(([0-9a-f]+)\).*\n/;
 

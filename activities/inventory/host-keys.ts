@@ -1,11 +1,11 @@
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
-import type { InventorySettings } from '../../cluster/declaration/inventory-schema.ts';
+import type { InventorySettings } from '../../cluster/declaration/schema/inventory-schema.ts';
 import { isMapping, type Mapping } from '../../cluster/declaration/mapping.ts';
 import type { Machine } from '../../cluster/inventory/machine.ts';
 import type { InventoryRefusal } from '../../cluster/inventory/next-nodes.ts';
 import type { NodeEntry } from '../../cluster/inventory/node-of-machine.ts';
-import { newControlPlanesWithoutHostKey } from '../change-rules.ts';
-import { fingerprintCommand } from '../node/host-key.ts';
+import { newControlPlanesWithoutHostKey } from '../apply/change-rules.ts';
+import { fingerprintCommand } from '../nodes/ssh/host-key.ts';
 
 export interface ListedMachine extends Machine {
   /** SSH host key, in the format of a node's `ssh.host_key`. */

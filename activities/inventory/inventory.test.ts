@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { converged } from '../../cluster/decide/testing/fleet.ts';
+import { converged } from '../../cluster/reconcile/testing/fleet.ts';
 import type { KubernetesObservation } from '../../cluster/observation.ts';
 import type { InventoryRun } from '../../cluster/inventory/inventory-run.ts';
 import { machine, machines } from '../../cluster/inventory/testing/fleet-facts.ts';
 import type { StoredDeclaration } from '../store/declarations.ts';
-import type { StoredTemplate } from '../store/inventory.ts';
+import type { StoredTemplate } from './inventory-store.ts';
 import type { ListedMachine } from './host-keys.ts';
 import { inventoryActivities } from './inventory.ts';
 import type { InventoryDeps } from './propose.ts';

@@ -1,6 +1,6 @@
 import { parseAcceptedTemplate } from '../../cluster/declaration/inventory-template.ts';
 import { inventoryNotifications, type InventoryRun } from '../../cluster/inventory/inventory-run.ts';
-import { subscriptionsOf } from '../../cluster/notification.ts';
+import { subscriptionsOf } from '../../cluster/notifications/notification.ts';
 import type { InventoryActivities, InventoryRunResult, TemplateOrder } from '../contracts/inventory.ts';
 import { queueRepairs } from './ask-for-repairs.ts';
 import { proposeDeclaration, type InventoryDeps } from './propose.ts';

@@ -1,6 +1,6 @@
-import type { InventorySettings } from '../../cluster/declaration/inventory-schema.ts';
-import { canonicalAddress } from '../../cluster/declaration/address-rules.ts';
-import { MAX_NODES } from '../../cluster/declaration/node-schema.ts';
+import type { InventorySettings } from '../../cluster/declaration/schema/inventory-schema.ts';
+import { canonicalAddress } from '../../cluster/declaration/rules/address-rules.ts';
+import { MAX_NODES } from '../../cluster/declaration/schema/node-schema.ts';
 import { runCommand } from '../command.ts';
 import { fetchInventory, maxInventoryBytes } from './fetch-inventory.ts';
 import { parseGenericMachines } from './generic-machines.ts';

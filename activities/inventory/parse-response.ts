@@ -1,6 +1,6 @@
 import type { z } from 'zod';
-import type { PathStep } from '../../cluster/declaration/problem.ts';
-import { valueAt } from '../../cluster/declaration/schema-problems.ts';
+import type { PathStep } from '../../cluster/declaration/problems/problem.ts';
+import { valueAt } from '../../cluster/declaration/problems/schema-problems.ts';
 import { CkeError } from '../../cluster/errors.ts';
 
 /**

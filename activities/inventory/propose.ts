@@ -1,12 +1,12 @@
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
-import type { InventorySettings } from '../../cluster/declaration/inventory-schema.ts';
+import type { InventorySettings } from '../../cluster/declaration/schema/inventory-schema.ts';
 import {
   nodeEntries,
   parseAcceptedTemplate,
   type InventoryTemplate,
 } from '../../cluster/declaration/inventory-template.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { withUnrecordedMembers } from '../../cluster/etcd/unrecorded-members.ts';
+import { withUnrecordedMembers } from '../../cluster/etcd/membership/unrecorded-members.ts';
 import type { InventoryRun } from '../../cluster/inventory/inventory-run.ts';
 import type { Machine } from '../../cluster/inventory/machine.ts';
 import {
@@ -18,18 +18,18 @@ import {
 import { updatesBetween } from '../../cluster/inventory/updates.ts';
 import type { Observation } from '../../cluster/observation.ts';
 import { viewCluster } from '../../cluster/view.ts';
-import { shortHashOf } from '../approvals.ts';
-import { findChangeProblems } from '../change-rules.ts';
+import { shortHashOf } from '../approvals/approvals.ts';
+import { findChangeProblems } from '../apply/change-rules.ts';
 import type { InventoryOrder } from '../contracts/inventory.ts';
 import {
   declarationOf,
   declarationWithoutTrustedCas,
   requireValidEdit,
   type NextDeclaration,
-} from '../declarations.ts';
-import type { ClusterObserver } from '../observe/deps.ts';
+} from '../reconcile/declarations.ts';
+import type { ClusterObserver } from '../reconcile/observe/deps.ts';
 import type { PutDeclarationOptions, StoredDeclaration } from '../store/declarations.ts';
-import { noInventoryError, type StoredTemplate } from '../store/inventory.ts';
+import { noInventoryError, type StoredTemplate } from './inventory-store.ts';
 import type { Store } from '../store/store.ts';
 import { generatedDeclaration, isGenerated } from './generated-declaration.ts';
 import { missingHostKeysRefusal, withHostKeys, type ListedMachine } from './host-keys.ts';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { InventorySettings } from '../../cluster/declaration/inventory-schema.ts';
+import type { InventorySettings } from '../../cluster/declaration/schema/inventory-schema.ts';
 import { machineStates, type Machine } from '../../cluster/inventory/machine.ts';
 import { fetchInventory } from './fetch-inventory.ts';
 import { parseInventoryResponse, invalidInventoryError } from './parse-response.ts';

@@ -1,7 +1,7 @@
 import type { V1DaemonSet } from '@kubernetes/client-node';
 import { listCore, listPage, type AsJson } from './core.ts';
 import { pathOf } from './discovery.ts';
-import { deletePod, podKey } from './drain.ts';
+import { deletePod, podKey } from '../maintenance/drain.ts';
 import type { ApiServer } from './servers.ts';
 
 /**

@@ -8,7 +8,7 @@ import { dnsHealth } from '../../cluster/resources/built-in/pod-health.ts';
 import { builtInLabels } from '../../cluster/resources/built-in/labels.ts';
 import { objectKey, type KubernetesObject } from '../../cluster/resources/kubernetes-object.ts';
 import { describeResource, type ResourceKey } from '../../cluster/resources/user/resource-key.ts';
-import type { ClientCredentials } from '../credentials.ts';
+import type { ClientCredentials } from '../access/own-credentials.ts';
 import { taintBootedNodeAt, type BootTaints } from './boot-taints.ts';
 import { deletePodsOfOnDeleteDaemonSets } from './daemon-pods.ts';
 import {
@@ -20,17 +20,17 @@ import {
   schedulabilityAt,
   uncordonAt,
   type RefusedEviction,
-} from './drain.ts';
+} from '../maintenance/drain.ts';
 import { apiEndpointsAt, etcdEndpointsAt, setApiEndpointsAt, setEtcdEndpointsAt } from './endpoints.ts';
 import { createKeepAliveAgent } from './keep-alive.ts';
-import { fetchKmsKeyId, type KmsKeyId } from './kms-key-id.ts';
+import { fetchKmsKeyId, type KmsKeyId } from '../encryption/kms-key-id.ts';
 import { patchNodeAttributes, type NodeUpdate } from './node-attributes.ts';
 import { listAllNodes } from './nodes.ts';
 import { explainDnsHealth, observeNetwork, restartFlannelAt } from './unready-pods.ts';
 import { applyLiveObject, listLabelledObjects, findOutdatedObjects } from './objects.ts';
 import { probeApiServer } from './probe.ts';
-import { listResourcesAt, type ListedResources } from './listed-resources.ts';
-import { applyResourceAt, deleteResourceAt, type ResourceOutcome } from './resources.ts';
+import { listResourcesAt, type ListedResources } from '../resources/listed-resources.ts';
+import { applyResourceAt, deleteResourceAt, type ResourceOutcome } from '../resources/resources.ts';
 import { rewriteSecretAt } from './secrets.ts';
 import {
   answerRequestAt,
@@ -38,7 +38,7 @@ import {
   readUnsignedRequestAt,
   type SigningAnswer,
   type UnsignedRequest,
-} from './signing-requests.ts';
+} from '../certificates/signing-requests.ts';
 import { createServerPool, type ApiServer, type ApiServers } from './servers.ts';
 import {
   nonExpiringTokenSecrets,
@@ -48,7 +48,7 @@ import {
   unpublishClientCa,
   type StalePod,
   type Workload,
-} from './ca-consumers.ts';
+} from '../certificates/ca-consumers.ts';
 import { readUpstreamDnsServers } from './upstreams.ts';
 
 /**

@@ -1,6 +1,6 @@
 import type { Declaration, NodeDeclaration } from '../../cluster/declaration/declaration.ts';
-import { attributeChanges, type AttributeChanges } from '../../cluster/node-attributes/attribute-changes.ts';
-import { mergeOwnedAttributes } from '../../cluster/node-attributes/owned-keys.ts';
+import { attributeChanges, type AttributeChanges } from '../../cluster/nodes/attribute-changes.ts';
+import { mergeOwnedAttributes } from '../../cluster/nodes/owned-keys.ts';
 import type { OwnedAttributes } from '../../cluster/observation.ts';
 import { patchCore, readCore } from './core.ts';
 import { classifyKubernetesError } from './failure.ts';

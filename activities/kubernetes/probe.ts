@@ -1,9 +1,9 @@
 import type { Agent } from 'node:https';
 import { endpoint, ports, readyPath } from '../../cluster/components/endpoint.ts';
 import type { Health } from '../../cluster/observation.ts';
-import type { ClientCredentials } from '../credentials.ts';
+import type { ClientCredentials } from '../access/own-credentials.ts';
 import { isTimeout, openResponse } from '../http.ts';
-import { awaitWithTimeout, DeadlineExceeded } from '../node/deadlines.ts';
+import { awaitWithTimeout, DeadlineExceeded } from '../nodes/deadlines.ts';
 import { idempotentRoute } from './keep-alive.ts';
 
 /** Timeout of the probe. A healthy API server needs a few milliseconds, and a longer timeout would delay every observation. */

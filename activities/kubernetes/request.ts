@@ -1,6 +1,6 @@
 import type { Agent } from 'node:https';
 import { parseJsonAnswer, UnreadableAnswer } from '../answer.ts';
-import type { ClientCredentials } from '../credentials.ts';
+import type { ClientCredentials } from '../access/own-credentials.ts';
 import { sendRequest } from '../http.ts';
 import { createKeepAliveAgent, idempotentRoute } from './keep-alive.ts';
 

@@ -1,6 +1,6 @@
 import { corePath, mergePatch } from './core.ts';
 import { classifyKubernetesError } from './failure.ts';
-import { metadataOnlyAccept } from './listed-resources.ts';
+import { metadataOnlyAccept } from '../resources/listed-resources.ts';
 import type { ApiServer } from './servers.ts';
 
 /** Attempts per Secret. A concurrent writer can cause a conflict, even though the API server itself retries five times. */

@@ -1,6 +1,6 @@
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { controlPlanes } from '../../cluster/declaration/nodes.ts';
-import type { OwnCredentials } from '../credentials.ts';
+import type { OwnCredentials } from '../access/own-credentials.ts';
 import type { ApiServers } from './servers.ts';
 
 /**

@@ -1,6 +1,6 @@
 import { endpoint, ports } from '../../cluster/components/endpoint.ts';
 import type { TrustedRestMapping } from '../../cluster/declaration/maintenance.ts';
-import type { ClientCredentials } from '../credentials.ts';
+import type { ClientCredentials } from '../access/own-credentials.ts';
 import { classifyKubernetesError, kubernetesError, type KubernetesFailure } from './failure.ts';
 import { discoveryOf, withMappings, type Discovery } from './discovery.ts';
 import { hedge } from './hedge.ts';

@@ -12,7 +12,7 @@ import {
 } from '../../cluster/resources/built-in/pod-health.ts';
 import { dnsNames, flannelAnnotation, flannelName } from '../../cluster/resources/built-in/labels.ts';
 import { listCore, readCore, type AsJson, type Event, type Pod } from './core.ts';
-import { deletePod, podKey } from './drain.ts';
+import { deletePod, podKey } from '../maintenance/drain.ts';
 import { readLiveObject } from './objects.ts';
 import type { ApiServer } from './servers.ts';
 

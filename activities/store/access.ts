@@ -2,7 +2,7 @@ import type { IPermission } from 'etcd3';
 import { CkeError } from '../../cluster/errors.ts';
 import type { EtcdGateway } from '../etcd/gateway.ts';
 import { ensureRole, ensureUser, type Grant } from '../etcd/grants.ts';
-import { type PersonRole, personRoles } from '../vault/person-roles.ts';
+import { type PersonRole, personRoles } from '../access/vault/person-roles.ts';
 import type { StoreConnection } from './connection.ts';
 import { clusterKeys, clusterOfKey, rootPrefix } from './keys.ts';
 import { newEtcdUserName, personOf } from './people.ts';

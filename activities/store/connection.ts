@@ -3,8 +3,8 @@ import { CkeError } from '../../cluster/errors.ts';
 import { openEtcdClient } from '../etcd/client.ts';
 import type { EtcdCredentials } from '../etcd/client.ts';
 import { classifyEtcdError } from '../etcd/failure.ts';
-import type { ManagementEtcdSettings } from '../settings.ts';
-import { newLoginText } from '../new-login-text.ts';
+import type { ManagementEtcdSettings } from '../manager/settings.ts';
+import { newLoginText } from '../access/new-login-text.ts';
 import type { Person } from '../vault/login.ts';
 
 export interface StoreOptions {

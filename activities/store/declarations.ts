@@ -1,12 +1,12 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { z } from 'zod';
 import type { ClusterTrust } from '../../cluster/certificates/trust.ts';
-import { kubernetesMinorFacts } from '../../cluster/declaration/minors.ts';
+import { kubernetesMinorFacts } from '../../cluster/declaration/versions/minors.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import type { StoreConnection } from './connection.ts';
-import { clusterDestroyedError, readDestruction } from './destructions.ts';
+import { clusterDestroyedError, readDestruction } from '../nodes/destruction-store.ts';
 import { clusterKeys, clusterOfKey, rootPrefix } from './keys.ts';
-import { trustSchema } from './trust-schema.ts';
+import { trustSchema } from '../certificates/trust-schema.ts';
 import { commit, deleteKey, deletePrefix, putJson, putText, unchanged } from './transaction.ts';
 import { readValue } from './value.ts';
 import type { Stored } from './value.ts';

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { CkeError } from '../../cluster/errors.ts';
 import type { StoreConnection } from './connection.ts';
-import { notDestroyed } from './destructions.ts';
+import { notDestroyed } from '../nodes/destruction-store.ts';
 import { clusterKeys } from './keys.ts';
 import { nextEpoch } from './next-epoch.ts';
 import { commit, updateRecord, type Guard, type Write } from './transaction.ts';

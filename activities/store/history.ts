@@ -2,7 +2,7 @@ import { z } from 'zod';
 import type { ErrorCode } from '../../cluster/errors.ts';
 import type { FailedStep, OperationReport } from '../../cluster/plan.ts';
 import type { Component } from '../../cluster/components/component.ts';
-import { approvalRequestShape } from './approvals.ts';
+import { approvalRequestShape } from '../approvals/approval-store.ts';
 import type { StoreConnection } from './connection.ts';
 import { clusterKeys } from './keys.ts';
 import { parseValue } from './value.ts';

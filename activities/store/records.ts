@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { canonicalJson } from '../../cluster/canonical.ts';
-import { issuedCertificateSchema, reissueOrderSchema } from '../certificate-schemas.ts';
+import { issuedCertificateSchema, reissueOrderSchema } from '../certificates/certificate-schemas.ts';
 import { components, type Component } from '../../cluster/components/component.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import type {
@@ -13,12 +13,12 @@ import type {
 } from '../../cluster/observation.ts';
 import type { StoreConnection } from './connection.ts';
 import { fencedWrite, underEpoch } from './epoch.ts';
-import { encryptionSchema } from './encryption.ts';
+import { encryptionSchema } from '../encryption/encryption-store.ts';
 import { clusterKeys } from './keys.ts';
 import { leaseSchema } from './leases.ts';
 import { pauseSchema } from './pause.ts';
-import { storedRebootSchema } from './reboots.ts';
-import { storedRepairSchema } from './repairs.ts';
+import { storedRebootSchema } from '../maintenance/reboot-store.ts';
+import { storedRepairSchema } from '../maintenance/repair-store.ts';
 import { commit, deleteKey, putJson, unchanged } from './transaction.ts';
 import { parseValue, readValue } from './value.ts';
 

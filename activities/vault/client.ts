@@ -7,7 +7,7 @@ import { CkeError } from '../../cluster/errors.ts';
 import type { Complaint } from '../../cluster/errors.ts';
 import { describeFileError } from '../../cluster/file-errors.ts';
 import { readAnswer, UnreadableAnswer } from '../answer.ts';
-import type { VaultSettings } from '../settings.ts';
+import type { VaultSettings } from '../manager/settings.ts';
 import { failureOf, hasNoActiveServer, mayTryNextServer, vaultError } from './failures.ts';
 import { createTransport } from './transport.ts';
 

@@ -5,7 +5,7 @@ import { canonicalJson } from '../../cluster/canonical.ts';
 import { isMapping } from '../../cluster/declaration/mapping.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import { updateSecret } from './write-secrets.ts';
-import { adoptAuthority, authoritiesToMove, moveAuthority } from './import-authorities.ts';
+import { adoptAuthority, authoritiesToMove, moveAuthority } from '../certificates/vault/import-authorities.ts';
 import { ensureKeyValueMount, presentMounts, type OperatorCall } from './mounts.ts';
 import { secretsMount } from './paths.ts';
 import { encryptionSecret, readSecret, serviceAccountSecret, sshSecret } from './secrets.ts';

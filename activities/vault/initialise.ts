@@ -1,19 +1,19 @@
 import ssh2 from 'ssh2';
 import { type Complaint, CkeError } from '../../cluster/errors.ts';
-import { ensureAppRole, ensureCredentials, unlockAppRole } from './approle.ts';
-import type { AppRoleAccess } from './approle.ts';
+import { ensureAppRole, ensureCredentials, unlockAppRole } from '../access/vault/approle.ts';
+import type { AppRoleAccess } from '../access/vault/approle.ts';
 import { createVaultClient } from './client.ts';
 import type { VaultClientOptions } from './client.ts';
 import type { AppRoleCredentials } from './credentials.ts';
-import { dropOtherRoles, ensureRoles } from './ensure-roles.ts';
+import { dropOtherRoles, ensureRoles } from '../certificates/vault/ensure-roles.ts';
 import { ensureGeneratedSecrets, storeSshKeys } from './write-secrets.ts';
-import type { PayloadKeys } from '../payloads/key-file.ts';
+import type { PayloadKeys } from '../manager/payloads/key-file.ts';
 import { importFromCke, type CkeImport } from './import-cke.ts';
-import { ensureKmsAccess } from './kms-access.ts';
-import { ensureManagerLogin } from './manager-login.ts';
+import { ensureKmsAccess } from '../encryption/kms-access.ts';
+import { ensureManagerLogin } from '../access/vault/manager-login.ts';
 import { ensureMounts, type OperatorCall } from './mounts.ts';
-import { ensurePayloadKeys } from './payload-keys.ts';
-import { updatePolicies } from './people.ts';
+import { ensurePayloadKeys } from '../manager/payloads/vault-keys.ts';
+import { updatePolicies } from '../access/vault/people.ts';
 import { readSecret, sshSecret } from './secrets.ts';
 
 export interface InitialiseOptions extends VaultClientOptions {

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { type Complaint, CkeError } from '../../cluster/errors.ts';
-import { newLoginText } from '../new-login-text.ts';
+import { newLoginText } from '../access/new-login-text.ts';
 import type { VaultClient } from './client.ts';
 import type { AppRoleCredentials } from './credentials.ts';
 import { certificateLoginMount, identityName } from './paths.ts';

@@ -1,10 +1,10 @@
 import { z } from 'zod';
 import { authorities } from '../../cluster/certificates/certificate.ts';
 import type { Authority } from '../../cluster/certificates/certificate.ts';
-import { listIssuers } from './authority.ts';
+import { listIssuers } from '../certificates/vault/authority.ts';
 import type { VaultClient } from './client.ts';
 import { authorityMount, payloadsMount, secretsMount } from './paths.ts';
-import { backdatingSeconds } from './roles.ts';
+import { backdatingSeconds } from '../certificates/vault/roles.ts';
 
 /** A call with the operator's token. */
 export interface OperatorCall {

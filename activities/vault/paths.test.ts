@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { CkeError } from '../../cluster/errors.ts';
 import { authorityMount, identityName, secretPath } from './paths.ts';
-import { clusterPolicy } from './policy.ts';
+import { clusterPolicy } from '../access/vault/policy.ts';
 
 test.each(['', '../x', 'a/b', 'A', 'a.b', 'x'.repeat(64)])('the cluster name %j is refused', (cluster) => {
   expect(() => authorityMount(cluster, 'server')).toThrow(CkeError);

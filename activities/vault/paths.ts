@@ -1,5 +1,10 @@
 import type { Authority } from '../../cluster/certificates/certificate.ts';
-import { kmsLoginMountOf, kmsRoleName, transitKeyName, transitMountOf } from '../../cluster/components/vault-kms.ts';
+import {
+  kmsLoginMountOf,
+  kmsRoleName,
+  transitKeyName,
+  transitMountOf,
+} from '../../cluster/components/specs/vault-kms.ts';
 import { isDnsLabel } from '../../cluster/declaration/kubernetes-names.ts';
 import { CkeError } from '../../cluster/errors.ts';
 

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { CkeError } from '../../cluster/errors.ts';
-import { notInitialised } from './authority.ts';
+import { notInitialised } from '../certificates/vault/authority.ts';
 import type { VaultClient } from './client.ts';
 import { readVaultValue } from './kv.ts';
 import { bucketSecretPath, secretPath, secretsMount } from './paths.ts';

@@ -1,19 +1,19 @@
 import type { Cipher } from '../../cluster/encryption/cipher.ts';
 import type { Authority } from '../../cluster/certificates/certificate.ts';
 import type { Rotatable } from '../../cluster/certificates/trust.ts';
-import { listIssuers, readAuthorityBundle } from './authority.ts';
+import { listIssuers, readAuthorityBundle } from '../certificates/vault/authority.ts';
 import { createVaultClient } from './client.ts';
 import type { VaultClientOptions } from './client.ts';
 import type { AppRoleCredentials } from './credentials.ts';
-import { createIssueCertificate } from './issue.ts';
-import type { IssuedPair, IssueRequest } from './issue.ts';
-import { ensureEncryptionKey, readEncryptionConfiguration, readInitialCiphers } from './encryption-keys.ts';
-import { ensureLoginTrust, loginDrift } from './kms-login.ts';
+import { createIssueCertificate } from '../certificates/vault/issue.ts';
+import type { IssuedPair, IssueRequest } from '../certificates/vault/issue.ts';
+import { ensureEncryptionKey, readEncryptionConfiguration, readInitialCiphers } from '../encryption/encryption-keys.ts';
+import { ensureLoginTrust, loginDrift } from '../encryption/kms-login.ts';
 import { createLogin, type Person } from './login.ts';
-import type { PayloadKeys } from '../payloads/key-file.ts';
-import { readPayloadKeys } from './payload-keys.ts';
-import { createSign, type SignRequest } from './sign.ts';
-import { currentIssuer, prepareIssuer, retireIssuer } from './rotation.ts';
+import type { PayloadKeys } from '../manager/payloads/key-file.ts';
+import { readPayloadKeys } from '../manager/payloads/vault-keys.ts';
+import { createSign, type SignRequest } from '../certificates/vault/sign.ts';
+import { currentIssuer, prepareIssuer, retireIssuer } from '../certificates/vault/rotation.ts';
 import {
   requireSecret,
   readBucketSecret,
@@ -24,13 +24,18 @@ import {
   sshSecret,
   type BucketCredentials,
 } from './secrets.ts';
-import { readResourceSecret, removeResourceSecret, writeResourceSecret, type SecretRef } from './resource-secrets.ts';
-import { refuseToSaveCredentials, renewSecretId, skipSecretIdRenewal } from './secret-id.ts';
-import type { RenewSecretIdRequest } from './secret-id.ts';
+import {
+  readResourceSecret,
+  removeResourceSecret,
+  writeResourceSecret,
+  type SecretRef,
+} from '../resources/resource-secrets.ts';
+import { refuseToSaveCredentials, renewSecretId, skipSecretIdRenewal } from '../access/vault/secret-id.ts';
+import type { RenewSecretIdRequest } from '../access/vault/secret-id.ts';
 import { singleFlightByCluster } from './single-flight.ts';
-import { readSshKeys, type SshKeys } from './ssh-keys.ts';
-import { tidyAuthority } from './tidy.ts';
-import { disableVersionsBefore, ensureVersionAfter, readTransitKey, type TransitKey } from './transit.ts';
+import { readSshKeys, type SshKeys } from '../access/vault/ssh-keys.ts';
+import { tidyAuthority } from '../certificates/vault/tidy.ts';
+import { disableVersionsBefore, ensureVersionAfter, readTransitKey, type TransitKey } from '../encryption/transit.ts';
 
 export interface VaultOptions extends VaultClientOptions {
   /** The person who logs in; absent for the Temporal worker. */

@@ -6,8 +6,8 @@ import { undeclaredAddonKeys, readAddons } from './addons.ts';
 import { storeDefinitions } from './store-definitions.ts';
 import { splitAddons } from './stored-addons.ts';
 import { diffDefinitions } from './given-resources.ts';
-import { count } from '../output.ts';
-import type { Session } from '../session.ts';
+import { count } from '../terminal/output.ts';
+import type { Session } from '../session/session.ts';
 
 /** How many objects of one add-on are added, changed and removed. */
 export interface AddonChange {

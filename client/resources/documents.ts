@@ -1,5 +1,5 @@
 import { parseAllDocuments, type Document, type Tags } from 'yaml';
-import { yamlValueOf } from '../../cluster/declaration/yaml-value.ts';
+import { yamlValueOf } from '../../cluster/declaration/parse/yaml-value.ts';
 import type { KubernetesObject } from '../../cluster/resources/kubernetes-object.ts';
 import { isDnsLabel } from '../../cluster/declaration/kubernetes-names.ts';
 import { issueCertAnnotation } from '../../cluster/resources/user/definition.ts';

@@ -3,9 +3,9 @@ import type { KubernetesObject } from '../../cluster/resources/kubernetes-object
 import { addonOf } from '../../cluster/resources/user/addon.ts';
 import { isSecret } from '../../cluster/resources/user/definition.ts';
 import { parseResourceKey, type ResourceKey } from '../../cluster/resources/user/resource-key.ts';
-import type { StoredResource } from '../../activities/store/resources.ts';
+import type { StoredResource } from '../../activities/resources/resource-store.ts';
 import { differences } from '../../cluster/declaration/differences.ts';
-import type { Session } from '../session.ts';
+import type { Session } from '../session/session.ts';
 
 /** How the definitions read from files differ from the stored definitions. */
 export interface ResourceChanges {

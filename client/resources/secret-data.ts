@@ -1,6 +1,6 @@
 import { isSecret } from '../../cluster/resources/user/definition.ts';
 import type { ResourceKey } from '../../cluster/resources/user/resource-key.ts';
-import type { Session } from '../session.ts';
+import type { Session } from '../session/session.ts';
 import { secretNamespaceAndName, type Definitions } from './given-resources.ts';
 
 /** Returns the keys that refer to Secrets. The data of Secrets are kept in Vault. */

@@ -7,7 +7,7 @@ import { describeFileError } from '../../cluster/file-errors.ts';
 import { definitionOf } from '../../cluster/resources/user/definition.ts';
 import { describeResource, resourceKey, type ResourceKey } from '../../cluster/resources/user/resource-key.ts';
 import type { KubernetesObject } from '../../cluster/resources/kubernetes-object.ts';
-import { utf16Decoded } from '../declaration-file.ts';
+import { utf16Decoded } from '../declaration/declaration-file.ts';
 import { readDocuments, type FoundObject, type ParsedDocuments } from './documents.ts';
 
 /** The object definitions that were read, by key, and informational messages about their files. */

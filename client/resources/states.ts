@@ -1,7 +1,7 @@
 import { parseResourceKey, type ResourceKey } from '../../cluster/resources/user/resource-key.ts';
 import type { AppliedResource } from '../../cluster/resources/user/applied.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { closestName } from '../../cluster/declaration/suggestion.ts';
+import { closestName } from '../../cluster/declaration/problems/suggestion.ts';
 import type { Definitions } from './given-resources.ts';
 
 /** State of a resource, according to the records in the management etcd. */

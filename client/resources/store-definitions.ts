@@ -1,6 +1,6 @@
 import type { KubernetesObject } from '../../cluster/resources/kubernetes-object.ts';
 import type { ResourceKey } from '../../cluster/resources/user/resource-key.ts';
-import type { Session } from '../session.ts';
+import type { Session } from '../session/session.ts';
 import { deleteSecretDataFromVault, secretsAmong } from './secret-data.ts';
 import { prepareDefinition, type Definitions, type ResourceChanges } from './given-resources.ts';
 

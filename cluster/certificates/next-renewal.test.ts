@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { converged, requireObservedNode } from '../decide/testing/fleet.ts';
+import { converged, requireObservedNode } from '../reconcile/testing/fleet.ts';
 import { secondsUntilRenewal } from './next-renewal.ts';
 
 const hour = 3_600_000;

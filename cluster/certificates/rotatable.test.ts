@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { vaultKmsEncryption, declare } from '../decide/testing/fleet.ts';
+import { vaultKmsEncryption, declare } from '../reconcile/testing/fleet.ts';
 import { CkeError } from '../errors.ts';
 import { requireRotatable } from './rotatable.ts';
 import { rotatables, type Rotatable } from './trust.ts';

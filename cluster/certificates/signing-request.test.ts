@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { declare } from '../decide/testing/fleet.ts';
+import { declare } from '../reconcile/testing/fleet.ts';
 import { isSignedByControllerManager, secondsToLive, whyNotSigned, type SigningRequest } from './signing-request.ts';
 
 const emptyFields = { details: {}, dnsNames: [], ipAddresses: [], emailAddresses: [], uris: [] };

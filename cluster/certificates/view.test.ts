@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { vaultKmsEncryption, converged, declare, requireObservedNode } from '../decide/testing/fleet.ts';
+import { vaultKmsEncryption, converged, declare, requireObservedNode } from '../reconcile/testing/fleet.ts';
 import { certificatesNeedAttention, viewCertificates, type CertificatesView } from './view.ts';
 
 /** The view on 2026-01-01. Certificates are renewed 30 days before expiry, and need attention from 15 days before expiry. */

@@ -3,7 +3,7 @@ import type { Declaration } from '../declaration/declaration.ts';
 import { accepted, document, nodes, options, withKms } from '../declaration/testing/minimal.ts';
 import { components, componentInfo, type Component } from './component.ts';
 import { componentSpec, componentsOf } from './component-spec.ts';
-import type { EtcdMembershipSpec } from './etcd.ts';
+import type { EtcdMembershipSpec } from './specs/etcd.ts';
 import { specText, type ComponentSpec } from './spec.ts';
 
 const settled: EtcdMembershipSpec = { start: 'settled', directory: 'm-1' };

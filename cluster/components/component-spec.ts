@@ -3,16 +3,16 @@ import { optionsOf } from '../declaration/pools.ts';
 import { components, componentInfo, type Component } from './component.ts';
 import { containerOf } from './container.ts';
 import type { ComponentDefinition, ComponentContext, ComponentSwitches } from './definition.ts';
-import { etcdRivers } from './etcd-rivers.ts';
-import { etcd } from './etcd.ts';
-import { kubeApiserver } from './kube-apiserver.ts';
-import { kubeControllerManager } from './kube-controller-manager.ts';
-import { kubeProxy } from './kube-proxy.ts';
-import { kubeScheduler } from './kube-scheduler.ts';
-import { kubelet } from './kubelet.ts';
-import { rivers } from './rivers.ts';
+import { etcdRivers } from './specs/etcd-rivers.ts';
+import { etcd } from './specs/etcd.ts';
+import { kubeApiserver } from './specs/kube-apiserver.ts';
+import { kubeControllerManager } from './specs/kube-controller-manager.ts';
+import { kubeProxy } from './specs/kube-proxy.ts';
+import { kubeScheduler } from './specs/kube-scheduler.ts';
+import { kubelet } from './specs/kubelet.ts';
+import { rivers } from './specs/rivers.ts';
 import type { ComponentSpec } from './spec.ts';
-import { vaultKms } from './vault-kms.ts';
+import { vaultKms } from './specs/vault-kms.ts';
 import { hardenedSpec } from './hardening.ts';
 
 export const componentDefinitions: Record<Component, ComponentDefinition> = {

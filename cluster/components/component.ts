@@ -1,4 +1,4 @@
-import type { imagesSchema } from '../declaration/image-schema.ts';
+import type { imagesSchema } from '../declaration/schema/image-schema.ts';
 import type { Images } from '../declaration/images.ts';
 import type { Options } from '../declaration/service-options.ts';
 

@@ -3,7 +3,7 @@ import { flagValue } from '../declaration/extra-args.ts';
 import type { Json } from '../declaration/service-options.ts';
 import type { Cipher } from '../encryption/cipher.ts';
 import type { ContainerParts } from './container.ts';
-import type { EtcdMembershipSpec } from './etcd.ts';
+import type { EtcdMembershipSpec } from './specs/etcd.ts';
 import type { ComponentSpec } from './spec.ts';
 
 /** A component's container, files and health port on a node. `componentSpec` adds its image and the user's settings. */

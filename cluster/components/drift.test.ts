@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { canonicalJson } from '../canonical.ts';
-import { defaultKubernetesVersion } from '../declaration/minors.ts';
+import { defaultKubernetesVersion } from '../declaration/versions/minors.ts';
 import { accepted, document, nodes, options } from '../declaration/testing/minimal.ts';
 import type { Component } from './component.ts';
 import { componentSpec } from './component-spec.ts';

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { parseDeclaration } from './parse.ts';
-import { declarationSchema } from './schema.ts';
+import { parseDeclaration } from './parse/parse.ts';
+import { declarationSchema } from './schema/schema.ts';
 import { document } from './testing/minimal.ts';
 
 const fieldNames = Object.keys(declarationSchema.shape);

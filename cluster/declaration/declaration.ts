@@ -2,7 +2,7 @@ import type { ClusterTrust } from '../certificates/trust.ts';
 import type { Addon } from './addons.ts';
 import type { Images } from './images.ts';
 import type { ApprovalPolicy } from './maintenance.ts';
-import type { DeclarationInput } from './schema.ts';
+import type { DeclarationInput } from './schema/schema.ts';
 
 /**
  * cluster.yaml, validated and normalised: every default is filled in, and addresses and subnets are canonical. `parseDeclaration` returns

@@ -1,6 +1,6 @@
 import { isMap, isNode, isScalar, isSeq, parseDocument, type YAMLMap } from 'yaml';
 import { canonicalJson } from '../canonical.ts';
-import { parseAcceptedDeclaration } from './parse.ts';
+import { parseAcceptedDeclaration } from './parse/parse.ts';
 
 /**
  * Adds `ssh.host_key` to the nodes in `hostKeys`, and leaves the rest of the text unchanged. Returns undefined if the key can't be

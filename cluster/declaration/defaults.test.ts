@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { auditPolicyFinding } from './audit-policy.ts';
+import { auditPolicyFinding } from './rules/audit-policy.ts';
 import { newestDefaultsGeneration } from './defaults.ts';
-import { parseAcceptedDeclaration, parseDeclaration } from './parse.ts';
+import { parseAcceptedDeclaration, parseDeclaration } from './parse/parse.ts';
 import { accepted, document, options, refused } from './testing/minimal.ts';
 
 const secondGeneration = { defaults: 'defaults: 2' };

@@ -1,6 +1,6 @@
-import type { Finding } from './problem.ts';
-import { flagRestriction, isRepeatable, normaliseGoBoolean, riversFlags } from './service-flags.ts';
-import type { ServiceName } from './service-flags.ts';
+import type { Finding } from './problems/problem.ts';
+import { flagRestriction, isRepeatable, normaliseGoBoolean, riversFlags } from './rules/service-flags.ts';
+import type { ServiceName } from './rules/service-flags.ts';
 
 const flagPattern = /^(?:--([A-Za-z0-9][A-Za-z0-9_.-]*)|-(v))(?:=([\s\S]*))?$/;
 

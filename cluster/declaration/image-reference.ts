@@ -1,5 +1,5 @@
-import type { Finding } from './problem.ts';
-import { parseVersion, type Version } from './versions.ts';
+import type { Finding } from './problems/problem.ts';
+import { parseVersion, type Version } from './versions/versions.ts';
 
 /** The parts of an image reference. */
 export interface ImageReference {

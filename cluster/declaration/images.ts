@@ -1,4 +1,4 @@
-import { kubernetesMinorFacts } from './minors.ts';
+import { kubernetesMinorFacts } from './versions/minors.ts';
 
 /** The images that a cluster needs. The `rivers` image is also used for etcd-rivers. */
 export const imageNames = [

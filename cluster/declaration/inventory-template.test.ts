@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { nextNodes } from '../inventory/next-nodes.ts';
 import { facts, machines } from '../inventory/testing/fleet-facts.ts';
 import { generatedText, nodeEntries, parseAcceptedTemplate, parseTemplate } from './inventory-template.ts';
-import { parseDeclaration } from './parse.ts';
+import { parseDeclaration } from './parse/parse.ts';
 
 const text = `name: prod
 service_subnet: 10.96.0.0/16   # of the cluster

@@ -2,23 +2,23 @@ import { stringify } from 'yaml';
 import { z } from 'zod';
 import { roleLabel, type FleetTemplate } from '../inventory/fleet-template.ts';
 import type { NodeEntry } from '../inventory/node-of-machine.ts';
-import { canonicalAddress } from './address-rules.ts';
+import { canonicalAddress } from './rules/address-rules.ts';
 import type { Declaration } from './declaration.ts';
-import { inventorySchema, nodeTemplateSchema, type InventorySettings } from './inventory-schema.ts';
+import { inventorySchema, nodeTemplateSchema, type InventorySettings } from './schema/inventory-schema.ts';
 import { isMapping, type Mapping } from './mapping.ts';
-import { convertOldSyntax } from './old-syntax.ts';
+import { convertOldSyntax } from './parse/old-syntax.ts';
 import {
   parseAcceptedDeclaration,
   parseDeclaration,
   type AcceptedText,
   type VersionsAndDefaults,
   skipChecksOption,
-} from './parse.ts';
-import { inFileOrder } from './problem-list.ts';
-import { problemAt, type Problem } from './problem.ts';
-import { schemaProblems, valueAt } from './schema-problems.ts';
-import { needsInventoryCode } from './warnings.ts';
-import { readYaml } from './yaml-document.ts';
+} from './parse/parse.ts';
+import { inFileOrder } from './problems/problem-list.ts';
+import { problemAt, type Problem } from './problems/problem.ts';
+import { schemaProblems, valueAt } from './problems/schema-problems.ts';
+import { needsInventoryCode } from './rules/warnings.ts';
+import { readYaml } from './parse/yaml-document.ts';
 
 /** A cluster.yaml without machines: its nodes are templates, and an inventory lists the machines. */
 export interface InventoryTemplate {

@@ -1,4 +1,4 @@
-import type { Finding } from './problem.ts';
+import type { Finding } from './problems/problem.ts';
 
 const dnsLabelPattern = /^[a-z0-9]([a-z0-9-]*[a-z0-9])?$/;
 const qualifiedNamePattern = /^[A-Za-z0-9]([A-Za-z0-9_.-]*[A-Za-z0-9])?$/;

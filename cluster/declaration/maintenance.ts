@@ -1,6 +1,6 @@
 import type { z } from 'zod';
-import type { evictionLimits, rebootSchema, repairSchema, trustedRestMappings } from './maintenance-schema.ts';
-import type { approvalsSchema, etcdBackupSchema, notificationsSchema } from './operations-schema.ts';
+import type { evictionLimits, rebootSchema, repairSchema, trustedRestMappings } from './schema/maintenance-schema.ts';
+import type { approvalsSchema, etcdBackupSchema, notificationsSchema } from './schema/operations-schema.ts';
 
 /**
  * Eviction limits, used by both reboots and repairs. Without `protected_namespaces`, all namespaces are protected. Without

@@ -2,9 +2,9 @@ import { describe, expect, test } from 'vitest';
 import { components, type Component } from '../components/component.ts';
 import { componentSpec } from '../components/component-spec.ts';
 import { flagOf } from './extra-args.ts';
-import { mountDestinationFinding } from './mounts.ts';
-import { flagRestriction } from './service-flags.ts';
-import type { ServiceName } from './service-flags.ts';
+import { mountDestinationFinding } from './rules/mounts.ts';
+import { flagRestriction } from './rules/service-flags.ts';
+import type { ServiceName } from './rules/service-flags.ts';
 import { accepted, document, withKms } from './testing/minimal.ts';
 
 /**

@@ -1,4 +1,4 @@
-import type { PathStep } from './problem.ts';
+import type { PathStep } from './problems/problem.ts';
 
 /** A YAML mapping that has not been validated yet. */
 export type Mapping = Record<string, unknown>;

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { declaredCniPrograms } from '../components/cni.ts';
+import { declaredCniPrograms } from '../components/specs/cni.ts';
 import { builtInObjects } from '../resources/built-in/built-in-objects.ts';
 import { asAddonObject } from '../resources/user/addon.ts';
-import { validateChange } from './changes.ts';
-import { parseDeclaration } from './parse.ts';
+import { validateChange } from './rules/changes.ts';
+import { parseDeclaration } from './parse/parse.ts';
 import { addonsToInstall, calicoManifest } from './pod-network.ts';
 import { accepted, document } from './testing/minimal.ts';
 

@@ -1,9 +1,9 @@
 import type { Addon } from './addons.ts';
-import type { DeclarationParts } from './cross-rules.ts';
+import type { DeclarationParts } from './rules/cross-rules.ts';
 import type { Declaration } from './declaration.ts';
 import { defaultsOf } from './defaults.ts';
 import { mirrored } from './image-reference.ts';
-import { problemAt, type PathStep, type Problem } from './problem.ts';
+import { problemAt, type PathStep, type Problem } from './problems/problem.ts';
 import type { CniConfFile } from './service-options.ts';
 
 /** The values of `network`. With `none`, the user provides the pod network. */

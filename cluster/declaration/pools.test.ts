@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { optionsOf } from './pools.ts';
-import { parseDeclaration } from './parse.ts';
+import { parseDeclaration } from './parse/parse.ts';
 import { accepted, document, nodes } from './testing/minimal.ts';
 
 const testNodes = nodes(

@@ -1,9 +1,9 @@
 import type { z } from 'zod';
-import type { configDocument } from './component-config.ts';
-import type { cniConfFields } from './node-component-schema.ts';
-import type { taintSchema } from './node-schema.ts';
-import type { optionsSchema } from './options-schema.ts';
-import type { mountSchema, serviceParams } from './service-schema.ts';
+import type { configDocument } from './schema/component-config.ts';
+import type { cniConfFields } from './schema/node-component-schema.ts';
+import type { taintSchema } from './schema/node-schema.ts';
+import type { optionsSchema } from './schema/options-schema.ts';
+import type { mountSchema, serviceParams } from './schema/service-schema.ts';
 
 /** Any JSON value in a component's configuration document. */
 export type Json = z.output<z.ZodJSONSchema>;

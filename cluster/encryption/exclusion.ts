@@ -1,4 +1,4 @@
-import { type ApprovalFacts, keyChangeWithoutNodeKind, type PendingApproval } from '../approval.ts';
+import { type ApprovalFacts, keyChangeWithoutNodeKind, type PendingApproval } from '../approvals/approval.ts';
 import type { Declaration } from '../declaration/declaration.ts';
 import { controlPlanes } from '../declaration/nodes.ts';
 import type { Observation } from '../observation.ts';

@@ -3,10 +3,10 @@ import { CkeError } from '../errors.ts';
 import { compareMemberLists } from './agreement.ts';
 import type { MemberListView } from './agreement.ts';
 import { noAlarmOrUpgrade } from './alarms.ts';
-import { judgeClusterSize } from './declared-size.ts';
+import { judgeClusterSize } from './membership/declared-size.ts';
 import { requireAllowed } from './require-allowed.ts';
-import { isReliableSnapshot } from './snapshot.ts';
-import type { SnapshotFacts } from './snapshot.ts';
+import { isReliableSnapshot } from '../backups/snapshot.ts';
+import type { SnapshotFacts } from '../backups/snapshot.ts';
 import { etcdWith } from './test-members.ts';
 import { allOf, allowed, refused, unknown } from './verdict.ts';
 

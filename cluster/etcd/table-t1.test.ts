@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { mayAddLearner, mayPromote } from './addition.ts';
+import { mayAddLearner, mayPromote } from './membership/addition.ts';
 import { hasQuorum, quorum } from './quorum.ts';
-import { mayRemoveFailedVoter, mayRemoveHealthyVoter } from './removal.ts';
+import { mayRemoveFailedVoter, mayRemoveHealthyVoter } from './membership/removal.ts';
 import { mayRestartVoter } from './restart.ts';
 import { etcdWith } from './test-members.ts';
 import type { Verdict } from './verdict.ts';

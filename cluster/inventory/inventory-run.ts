@@ -1,4 +1,4 @@
-import type { Notification } from '../notification.ts';
+import type { Notification } from '../notifications/notification.ts';
 import type { InventoryRefusal, WithheldRemovals } from './next-nodes.ts';
 
 /** Result of one inventory run, which reads the machine inventory and derives the declared nodes from it. `at` is a time in RFC 3339. */

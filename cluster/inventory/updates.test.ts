@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { declare } from '../decide/testing/fleet.ts';
+import { declare } from '../reconcile/testing/fleet.ts';
 import { updatesBetween } from './updates.ts';
 
 test.each(['rack', 'constructor'])('the label %s is reported when it is added and when it is removed', (key) => {

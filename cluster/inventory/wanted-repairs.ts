@@ -1,6 +1,6 @@
 import type { Declaration } from '../declaration/declaration.ts';
 import type { RepairRequest } from '../observation.ts';
-import { bootTimeoutSeconds } from '../reboot.ts';
+import { bootTimeoutSeconds } from '../maintenance/reboot.ts';
 import type { Machine } from './machine.ts';
 
 interface RepairFacts {

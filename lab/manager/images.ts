@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execPath } from 'node:process';
 import { run, spawnOutputStream } from '../command.ts';
-import type { LabNode } from '../lab-node.ts';
+import type { LabNode } from '../node/lab-node.ts';
 import { LabError } from '../errors.ts';
 import { runInside } from '../node/machine.ts';
 import type { Progress } from '../progress.ts';

@@ -1,4 +1,4 @@
-import { packagePort } from '../packages.ts';
+import { packagePort } from '../servers/packages.ts';
 import type { System } from '../systems.ts';
 
 interface InstalledOptions {

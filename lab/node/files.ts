@@ -1,4 +1,4 @@
-import { registryHosts } from '../registry.ts';
+import { registryHosts } from '../servers/registry.ts';
 import { machineKindOf } from '../state.ts';
 import type { LabRecord, NodeRecord } from '../state.ts';
 import { asInstalledNodeFiles } from './as-installed.ts';

@@ -1,7 +1,7 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { chmod } from 'node:fs/promises';
 import { run } from '../command.ts';
-import { registryHosts } from '../registry.ts';
+import { registryHosts } from './registry.ts';
 import type { LabPaths, LabRecord } from '../state.ts';
 
 const validityDays = '825';

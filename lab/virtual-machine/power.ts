@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { run, tryRun } from '../command.ts';
 import { connectVirtualMachine, deleteLink, linkExists, macAddressOf, setLink } from '../network.ts';
 import { commonNodeFiles } from '../node/files.ts';
-import { packagePort } from '../packages.ts';
+import { packagePort } from '../servers/packages.ts';
 import { ensureProcess, runningProcess, startProcess, stopProcess, waitUntil } from '../processes.ts';
 import type { Progress } from '../progress.ts';
 import { applyNodeRoutes, readRoutes } from '../routes.ts';

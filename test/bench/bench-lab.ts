@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from '@temporalio/client';
-import { loadSettings, type Settings } from '../../activities/settings.ts';
-import { askStatus } from '../../client/requests.ts';
-import { openVault } from '../../client/session.ts';
-import { connectTemporal } from '../../client/temporal.ts';
+import { loadSettings, type Settings } from '../../activities/manager/settings.ts';
+import { askStatus } from '../../client/reconcile/requests.ts';
+import { openVault } from '../../client/session/session.ts';
+import { connectTemporal } from '../../client/session/temporal.ts';
 import { openLab, type Lab } from '../../lab/lab.ts';
 import { Progress } from '../../lab/progress.ts';
 import { runningProcess } from '../../lab/processes.ts';

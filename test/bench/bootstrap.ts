@@ -1,6 +1,6 @@
 import Table from 'cli-table3';
-import { applyDeclaration, initialise, saveKubeconfig, waitForNodes } from '../../lab/demo-cluster.ts';
-import { writeDeclaration } from '../../lab/demo-declaration.ts';
+import { applyDeclaration, initialise, saveKubeconfig, waitForNodes } from '../../lab/demo/cluster.ts';
+import { writeDeclaration } from '../../lab/demo/declaration.ts';
 import { quantile, secondsText, roundedText, type Figure } from './figures.ts';
 import { operationsSince, roundsOf, type OperationHistory } from './operation-history.ts';
 import type { BenchLab } from './bench-lab.ts';

@@ -1,4 +1,4 @@
-import { acceptedDeclarations } from '../../activities/declarations.ts';
+import { acceptedDeclarations } from '../../activities/reconcile/declarations.ts';
 import { certificateRequest } from '../../cluster/certificates/catalogue.ts';
 import { closeDeps, openDeps } from '../../worker/deps.ts';
 import { secondsText, type Figure } from './figures.ts';

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { openEtcdClient } from '../../activities/etcd/client.ts';
 import { clientUrl } from '../../activities/etcd/gateways.ts';
-import { applyDeclaration } from '../../lab/demo-cluster.ts';
+import { applyDeclaration } from '../../lab/demo/cluster.ts';
 import { startRiversClients, type RiversRequest } from '../workload/rivers-clients.ts';
 import { activitiesText, roundsText } from './bootstrap.ts';
 import { clientCredentialsOf } from './observer.ts';

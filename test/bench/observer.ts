@@ -1,6 +1,6 @@
-import { ownCredentials } from '../../activities/credentials.ts';
-import { acceptedDeclarations } from '../../activities/declarations.ts';
-import { observeCluster } from '../../activities/observe/observe-cluster.ts';
+import { ownCredentials } from '../../activities/access/own-credentials.ts';
+import { acceptedDeclarations } from '../../activities/reconcile/declarations.ts';
+import { observeCluster } from '../../activities/reconcile/observe/observe-cluster.ts';
 import { closeDeps, openDeps } from '../../worker/deps.ts';
 import type { BenchLab } from './bench-lab.ts';
 

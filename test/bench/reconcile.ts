@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from '@temporalio/client';
-import { askStatus, askToReconcile } from '../../client/requests.ts';
+import { askStatus, askToReconcile } from '../../client/reconcile/requests.ts';
 import { processorMilliseconds } from './process-figures.ts';
 
 const pollMilliseconds = 10;

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import Docker from 'dockerode';
 import { components, componentInfo, type Component } from '../../cluster/components/component.ts';
-import type { LabNode } from '../../lab/lab-node.ts';
+import type { LabNode } from '../../lab/node/lab-node.ts';
 import { p50AndP95Text, type Figure } from './figures.ts';
 import type { BenchLab } from './bench-lab.ts';
 

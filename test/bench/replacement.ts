@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { askStatus } from '../../client/requests.ts';
-import { runShowingStderr } from '../../lab/demo-commands.ts';
-import type { LabNode } from '../../lab/lab-node.ts';
+import { askStatus } from '../../client/reconcile/requests.ts';
+import { runShowingStderr } from '../../lab/demo/commands.ts';
+import type { LabNode } from '../../lab/node/lab-node.ts';
 import { activitiesText, roundsText } from './bootstrap.ts';
 import { secondsText, type Figure } from './figures.ts';
 import { operationsSince } from './operation-history.ts';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { parseDocument } from 'yaml';
-import { writeDeclaration } from '../../lab/demo-declaration.ts';
+import { writeDeclaration } from '../../lab/demo/declaration.ts';
 import { writeAtomically } from '../../lab/state.ts';
 import { requestCountsText, gapsBetweenWrites, applyWithClients, type ApplyMeasurement } from './clients.ts';
 import { quantile, secondsText, roundedText, type Figure } from './figures.ts';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { applyDeclaration, initialise, saveKubeconfig, waitForNodes } from '../../lab/demo-cluster.ts';
-import { writeDeclaration } from '../../lab/demo-declaration.ts';
+import { applyDeclaration, initialise, saveKubeconfig, waitForNodes } from '../../lab/demo/cluster.ts';
+import { writeDeclaration } from '../../lab/demo/declaration.ts';
 import { writeAtomically } from '../../lab/state.ts';
 import { currentVersions, previousVersions } from '../../lab/versions.ts';
 import { requestCountsText, gapsBetweenWrites, applyWithClients } from './clients.ts';

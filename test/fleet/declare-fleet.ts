@@ -1,7 +1,7 @@
-import type { Facts } from '../../cluster/decide/facts.ts';
+import type { Facts } from '../../cluster/reconcile/facts.ts';
 import { toEnrolledNode } from '../../cluster/declaration/enrolled.ts';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
-import { parseDeclaration } from '../../cluster/declaration/parse.ts';
+import { parseDeclaration } from '../../cluster/declaration/parse/parse.ts';
 
 /** The subnet that contains the addresses of all nodes in a fleet. */
 export const fleetSubnet = '10.1.0.0/16';

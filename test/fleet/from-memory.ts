@@ -1,8 +1,8 @@
-import { defaultDeadlines } from '../../activities/node/deadlines.ts';
-import { createNodeDocker } from '../../activities/node/docker.ts';
-import type { Engine } from '../../activities/node/engine.ts';
-import type { Nodes } from '../../activities/node/nodes.ts';
-import type { ObserveDeps } from '../../activities/observe/deps.ts';
+import { defaultDeadlines } from '../../activities/nodes/deadlines.ts';
+import { createNodeDocker } from '../../activities/nodes/docker/docker.ts';
+import type { Engine } from '../../activities/nodes/docker/engine.ts';
+import type { Nodes } from '../../activities/nodes/nodes.ts';
+import type { ObserveDeps } from '../../activities/reconcile/observe/deps.ts';
 import type { Observation } from '../../cluster/observation.ts';
 import { containerListJson } from './hollow-nodes.ts';
 

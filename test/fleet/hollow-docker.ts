@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { json } from 'node:stream/consumers';
 import type Docker from 'dockerode';
-import { containerNames } from '../../activities/node/container-names.ts';
+import { containerNames } from '../../activities/nodes/docker/container-names.ts';
 import type { HollowFiles } from './hollow-files.ts';
 
 export interface HollowContainer {

@@ -3,8 +3,8 @@ import { dirname } from 'node:path';
 import type { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { extract } from 'tar-stream';
-import { damageFile, hostPrefix, operationsFile, resolversFile } from '../../activities/node/publish-script.ts';
-import { packTar } from '../../activities/node/tar.ts';
+import { damageFile, hostPrefix, operationsFile, resolversFile } from '../../activities/nodes/files/publish-script.ts';
+import { packTar } from '../../activities/nodes/files/tar.ts';
 
 /** The files of one hollow (simulated) node, as seen through `cke-files`, the helper container that installs files. */
 export interface HollowFiles {

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer as createHttpServer, type ServerResponse } from 'node:http';
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
-import { containerLabels } from '../../activities/container-labels.ts';
+import { containerLabels } from '../../activities/components/container-labels.ts';
 import { parseSpec } from '../../cluster/components/drift.ts';
 import type { Observation } from '../../cluster/observation.ts';
 import { createHollowSshd } from './hollow-sshd.ts';

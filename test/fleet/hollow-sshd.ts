@@ -1,7 +1,7 @@
 import type { IncomingMessage, Server as HttpServer } from 'node:http';
 import type { Socket } from 'node:net';
 import ssh2 from 'ssh2';
-import { newSshKey } from '../../activities/vault/ssh-keys.ts';
+import { newSshKey } from '../../activities/access/vault/ssh-keys.ts';
 
 export interface HollowSshd {
   /** Serves a connection to one of the nodes. */

@@ -1,4 +1,4 @@
-/** The facts that preflight reads on a node that meets all requirements; see activities/node/preflight-facts.ts. */
+/** The facts that preflight reads on a node that meets all requirements; see activities/nodes/needs/preflight-facts.ts. */
 export const nodeFacts: readonly string[] = [
   'system debian',
   'memory 16000000 kB',

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { env, execPath } from 'node:process';
 import { fileURLToPath } from 'node:url';
-import { newSshKey } from '../../activities/vault/ssh-keys.ts';
+import { newSshKey } from '../../activities/access/vault/ssh-keys.ts';
 import { addressesOf } from '../../lab/addresses.ts';
 import { tryRun } from '../../lab/command.ts';
 import { silentProgress } from '../../lab/progress.ts';

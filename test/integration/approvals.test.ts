@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { approvalActivities, approvalFacts, obsoleteApprovals } from '../../activities/approvals.ts';
-import type { PendingApproval } from '../../cluster/approval.ts';
+import { approvalActivities, approvalFacts, obsoleteApprovals } from '../../activities/approvals/approvals.ts';
+import type { PendingApproval } from '../../cluster/approvals/approval.ts';
 import type { Rotation } from '../../cluster/certificates/trust.ts';
 import { document, fleet } from '../../cluster/declaration/testing/minimal.ts';
 import { CkeError } from '../../cluster/errors.ts';

@@ -1,5 +1,5 @@
 import { afterAll, expect, test } from 'vitest';
-import { defaultKubernetesVersion as kubernetesVersion } from '../../cluster/declaration/minors.ts';
+import { defaultKubernetesVersion as kubernetesVersion } from '../../cluster/declaration/versions/minors.ts';
 import { codeOf } from '../fixtures/code-of.ts';
 import { uniqueClusterName, startTestStore } from '../fixtures/test-store.ts';
 

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { openEtcdClient } from '../../activities/etcd/client.ts';
 import { createEtcdClusters, type EtcdClusters } from '../../activities/etcd/clusters.ts';
-import { failureCause } from '../../cluster/etcd/removal.ts';
+import { failureCause } from '../../cluster/etcd/membership/removal.ts';
 import type { EtcdMember } from '../../cluster/observation.ts';
 import { etcdTargetOf, startTestEtcd, type TestEtcd } from '../fixtures/etcd-cluster.ts';
 

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { z } from 'zod';
-import { kmsLoginDriftReasons, syncKmsLoginTrust } from '../../activities/kms-login-trust.ts';
+import { kmsLoginDriftReasons, syncKmsLoginTrust } from '../../activities/encryption/kms-login-trust.ts';
 import type { AppRoleCredentials } from '../../activities/vault/credentials.ts';
 import { initialiseCluster } from '../../activities/vault/initialise.ts';
 import { createVault, type Vault } from '../../activities/vault/vault.ts';

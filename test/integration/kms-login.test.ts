@@ -1,7 +1,7 @@
 import { connect } from 'node:net';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { z } from 'zod';
-import { probeComponent } from '../../activities/probe.ts';
+import { probeComponent } from '../../activities/components/probe.ts';
 import { initialiseCluster } from '../../activities/vault/initialise.ts';
 import { createVault, type Vault } from '../../activities/vault/vault.ts';
 import type { AppRoleCredentials } from '../../activities/vault/credentials.ts';

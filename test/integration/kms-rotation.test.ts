@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { ClientCredentials } from '../../activities/credentials.ts';
+import type { ClientCredentials } from '../../activities/access/own-credentials.ts';
 import { whyKmsVersionNotInUse } from '../../activities/encryption/kms-version-in-use.ts';
 import { openEtcdGateway } from '../../activities/etcd/gateway.ts';
 import { createKubernetes } from '../../activities/kubernetes/kubernetes.ts';
@@ -10,7 +10,7 @@ import { createServerPool } from '../../activities/kubernetes/servers.ts';
 import type { AppRoleCredentials } from '../../activities/vault/credentials.ts';
 import { initialiseCluster } from '../../activities/vault/initialise.ts';
 import { createVault, type Vault } from '../../activities/vault/vault.ts';
-import { kmsEndpoint } from '../../cluster/components/vault-kms.ts';
+import { kmsEndpoint } from '../../cluster/components/specs/vault-kms.ts';
 import { accepted, document } from '../../cluster/declaration/testing/minimal.ts';
 import { isWrittenWith, type Cipher } from '../../cluster/encryption/cipher.ts';
 import { issueAdmin, loopbackAddress, startApiServer, type TestApiServer } from '../fixtures/api-server.ts';

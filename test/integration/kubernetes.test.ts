@@ -1,7 +1,7 @@
 import { get } from 'node:https';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { ClientCredentials } from '../../activities/credentials.ts';
+import type { ClientCredentials } from '../../activities/access/own-credentials.ts';
 import { createKubernetes } from '../../activities/kubernetes/kubernetes.ts';
 import { corePath } from '../../activities/kubernetes/core.ts';
 import { pathOf } from '../../activities/kubernetes/discovery.ts';

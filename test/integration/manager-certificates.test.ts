@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { env, execPath } from 'node:process';
 import { Registry } from 'prom-client';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { loadSettings } from '../../activities/settings.ts';
+import { loadSettings } from '../../activities/manager/settings.ts';
 import { tryRun } from '../../lab/command.ts';
 import { registerManagerCertificateGauge } from '../../worker/certificate-gauges.ts';
 import { startTestEtcd, type TestEtcd } from '../fixtures/etcd-cluster.ts';

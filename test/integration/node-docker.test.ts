@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import type { ContainerEvent } from '../../activities/node/container-events.ts';
-import type { NodeDocker } from '../../activities/node/docker.ts';
+import type { ContainerEvent } from '../../activities/nodes/docker/container-events.ts';
+import type { NodeDocker } from '../../activities/nodes/docker/docker.ts';
 import type { ContainerSpec } from '../../cluster/components/spec.ts';
 import { currentVersions } from '../../lab/versions.ts';
 import { complaintOf, startTestNode, type TestNode } from '../fixtures/lab-node.ts';

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { FileSet } from '../../activities/node/file-set.ts';
-import type { NodeFiles } from '../../activities/node/files.ts';
+import type { FileSet } from '../../activities/nodes/files/file-set.ts';
+import type { NodeFiles } from '../../activities/nodes/files/files.ts';
 import { complaintOf, startTestNode, type TestNode } from '../fixtures/lab-node.ts';
 
 let testNode: TestNode;

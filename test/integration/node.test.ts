@@ -1,8 +1,8 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { defaultDeadlines } from '../../activities/node/deadlines.ts';
-import type { NodeDocker } from '../../activities/node/docker.ts';
+import { defaultDeadlines } from '../../activities/nodes/deadlines.ts';
+import type { NodeDocker } from '../../activities/nodes/docker/docker.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import { complaintOf, startTestNode, type TestNode } from '../fixtures/lab-node.ts';
 

@@ -1,13 +1,13 @@
 import { afterAll, describe, expect, test } from 'vitest';
-import { planIdentityOf } from '../../activities/plan-identity.ts';
-import { acceptSavedPlan, previewAcceptance } from '../../activities/planned-change.ts';
-import { decide } from '../../cluster/decide/decide.ts';
-import { converged } from '../../cluster/decide/testing/fleet.ts';
-import { all, stopped } from '../../cluster/decide/testing/situations.ts';
-import { defaultKubernetesVersion as kubernetesVersion } from '../../cluster/declaration/minors.ts';
+import { planIdentityOf } from '../../activities/apply/plan-identity.ts';
+import { acceptSavedPlan, previewAcceptance } from '../../activities/apply/planned-change.ts';
+import { decide } from '../../cluster/reconcile/decide.ts';
+import { converged } from '../../cluster/reconcile/testing/fleet.ts';
+import { all, stopped } from '../../cluster/reconcile/testing/situations.ts';
+import { defaultKubernetesVersion as kubernetesVersion } from '../../cluster/declaration/versions/minors.ts';
 import type { Observation } from '../../cluster/observation.ts';
-import type { PlannedChange } from '../../cluster/saved-plan.ts';
-import { approvalFacts } from '../../activities/approvals.ts';
+import type { PlannedChange } from '../../cluster/apply/saved-plan.ts';
+import { approvalFacts } from '../../activities/approvals/approvals.ts';
 import { uniqueClusterName, startTestStore } from '../fixtures/test-store.ts';
 
 const { store, down } = await startTestStore();

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { ClientCredentials } from '../../activities/credentials.ts';
-import { followSigningRequests } from '../../activities/kubernetes/follow-signing-requests.ts';
+import type { ClientCredentials } from '../../activities/access/own-credentials.ts';
+import { followSigningRequests } from '../../activities/certificates/follow-signing-requests.ts';
 import { createKubernetes } from '../../activities/kubernetes/kubernetes.ts';
 import { createServerPool } from '../../activities/kubernetes/servers.ts';
-import { requestsPath } from '../../activities/kubernetes/signing-requests.ts';
+import { requestsPath } from '../../activities/certificates/signing-requests.ts';
 import { declaration, issueAdmin, startApiServer, type TestApiServer } from '../fixtures/api-server.ts';
 import { makeCsr } from '../fixtures/csr.ts';
 import { codeOf } from '../fixtures/code-of.ts';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { newSshKey, authorizedKeyLineOf } from '../../activities/vault/ssh-keys.ts';
+import { newSshKey, authorizedKeyLineOf } from '../../activities/access/vault/ssh-keys.ts';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { complaintOf, startTestNode, type TestNode } from '../fixtures/lab-node.ts';
 

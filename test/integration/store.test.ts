@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { defaultKubernetesVersion as kubernetesVersion } from '../../cluster/declaration/minors.ts';
+import { defaultKubernetesVersion as kubernetesVersion } from '../../cluster/declaration/versions/minors.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import { openEtcdClient } from '../../activities/etcd/client.ts';
 import { createStore, type Store } from '../../activities/store/store.ts';

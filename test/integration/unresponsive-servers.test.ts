@@ -7,10 +7,10 @@ import { env, execPath } from 'node:process';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { createStore } from '../../activities/store/store.ts';
-import { explainFailure } from '../../client/failure.ts';
+import { explainFailure } from '../../client/cli/failure.ts';
 import { program } from '../../client/program.ts';
 import { allCommands, fullCommandName, hasOwnAction } from '../../client/testing/parsed-line.ts';
-import { defaultKubernetesVersion as kubernetesVersion } from '../../cluster/declaration/minors.ts';
+import { defaultKubernetesVersion as kubernetesVersion } from '../../cluster/declaration/versions/minors.ts';
 import { startTestEtcd, type TestEtcd } from '../fixtures/etcd-cluster.ts';
 import { startHangingTemporal } from '../fixtures/hanging-temporal.ts';
 import { startSilentServer } from '../fixtures/silent-server.ts';
@@ -19,7 +19,7 @@ import { startSilentServer } from '../fixtures/silent-server.ts';
 const limitMs = 120_000;
 
 const declarationFile = new URL('../../examples/production.yaml', import.meta.url).pathname;
-const manifest = new URL('../../lab/demo-workload.yaml', import.meta.url).pathname;
+const manifest = new URL('../../lab/demo/workload.yaml', import.meta.url).pathname;
 
 const template = new URL('../../examples/inventory/sabakan.yaml', import.meta.url).pathname;
 

@@ -6,7 +6,7 @@ import { drillCertificateRequest } from '../../activities/backups/drill.ts';
 import type { AppRoleCredentials } from '../../activities/vault/credentials.ts';
 import { initialiseCluster, type InitialiseOptions, sshKeyState } from '../../activities/vault/initialise.ts';
 import { createVault, type Vault } from '../../activities/vault/vault.ts';
-import { converged } from '../../cluster/decide/testing/fleet.ts';
+import { converged } from '../../cluster/reconcile/testing/fleet.ts';
 import { resolveTools } from '../../lab/toolchain.ts';
 import { silentProgress } from '../../lab/progress.ts';
 import { findOpenBao } from './openbao.ts';

@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { z } from 'zod';
-import { rolesWrittenByInit } from '../../activities/vault/roles.ts';
+import { rolesWrittenByInit } from '../../activities/certificates/vault/roles.ts';
 import { certificateKinds } from '../../cluster/certificates/certificate.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import { codeOf } from '../fixtures/code-of.ts';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { request } from 'node:https';
-import type { IssuedPair } from '../../activities/vault/issue.ts';
+import type { IssuedPair } from '../../activities/certificates/vault/issue.ts';
 import type { TestVault } from './vault-server.ts';
 
 /** Tries to log in to Vault as a cluster's KMS plugin, from this machine and with this key pair. Returns the HTTP status. */

@@ -5,7 +5,7 @@ import { readAppRoleCredentials, writeAppRoleCredentials } from '../../activitie
 import type { AppRoleCredentials } from '../../activities/vault/credentials.ts';
 import { initialiseCluster, type InitialiseOptions } from '../../activities/vault/initialise.ts';
 import { createVault, type Vault } from '../../activities/vault/vault.ts';
-import { defaultKubernetesVersion as kubernetesVersion } from '../../cluster/declaration/minors.ts';
+import { defaultKubernetesVersion as kubernetesVersion } from '../../cluster/declaration/versions/minors.ts';
 import { tryRun, type RunResult } from '../../lab/command.ts';
 import { silentProgress } from '../../lab/progress.ts';
 import { resolveTools } from '../../lab/toolchain.ts';

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import type { AppRoleCredentials } from '../../activities/vault/credentials.ts';
 import { initialiseCluster } from '../../activities/vault/initialise.ts';
 import { createVault, type Vault } from '../../activities/vault/vault.ts';
-import { readCsr } from '../../activities/kubernetes/read-csr.ts';
+import { readCsr } from '../../activities/certificates/read-csr.ts';
 import type { SigningRequest } from '../../cluster/certificates/signing-request.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import { codeOf } from '../fixtures/code-of.ts';

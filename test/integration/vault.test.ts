@@ -9,7 +9,7 @@ import { readAppRoleCredentials, writeAppRoleCredentials } from '../../activitie
 import type { AppRoleCredentials } from '../../activities/vault/credentials.ts';
 import { initialiseCluster, sshKeyState } from '../../activities/vault/initialise.ts';
 import type { InitialiseOptions } from '../../activities/vault/initialise.ts';
-import { rolesWrittenByInit } from '../../activities/vault/roles.ts';
+import { rolesWrittenByInit } from '../../activities/certificates/vault/roles.ts';
 import { createVault } from '../../activities/vault/vault.ts';
 import type { Vault } from '../../activities/vault/vault.ts';
 import { authorities, certificateKinds } from '../../cluster/certificates/certificate.ts';

@@ -1,6 +1,6 @@
 import process from 'node:process';
 import { explain } from '../../lab/errors.ts';
-import { ensureImageStore } from '../../lab/image-store.ts';
+import { ensureImageStore } from '../../lab/images/image-store.ts';
 import { Progress } from '../../lab/progress.ts';
 import { ensureProgramsInstalled, requireRootUser } from '../../lab/requirements.ts';
 import { ensureNodeRoot, ensureRootFileSystems } from '../../lab/roots.ts';

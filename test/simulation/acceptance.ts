@@ -1,6 +1,6 @@
-import { controlPlaneRemovalProblems } from '../../cluster/decide/change-rules.ts';
-import { isMinorUpgrade, judgeObservedUpgrade } from '../../cluster/decide/upgrade-rules.ts';
-import { validateChange } from '../../cluster/declaration/changes.ts';
+import { controlPlaneRemovalProblems } from '../../cluster/apply/change-rules.ts';
+import { isMinorUpgrade, judgeObservedUpgrade } from '../../cluster/apply/upgrade-rules.ts';
+import { validateChange } from '../../cluster/declaration/rules/changes.ts';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { controlPlanes, controlPlaneNames } from '../../cluster/declaration/nodes.ts';
 import { quorum } from '../../cluster/etcd/quorum.ts';
@@ -25,7 +25,7 @@ export const keepsVoterQuorum: Acceptance = (world, after) => {
 };
 
 /**
- * Runs the checks of `apply` (client/change-rules.ts). Compares the new declaration with the accepted one. If the change removes a control
+ * Runs the checks of `apply` (client/apply/change-rules.ts). Compares the new declaration with the accepted one. If the change removes a control
  * plane or upgrades to another minor version, also checks a fresh observation.
  */
 export const passesApplyChecks: Acceptance = (world, proposed) => {

@@ -1,14 +1,14 @@
-import { mayRemoveFailedVoter } from '../../cluster/etcd/removal.ts';
-import { approveAll, addIdenticalRevision, rejections } from './approval-events.ts';
-import { endFaults } from './events.ts';
-import { lostQuorumWithLeavingVoter, lostMembers } from './faults.ts';
+import { mayRemoveFailedVoter } from '../../cluster/etcd/membership/removal.ts';
+import { approveAll, addIdenticalRevision, rejections } from './events/approval-events.ts';
+import { endFaults } from './events/events.ts';
+import { lostQuorumWithLeavingVoter, lostMembers } from './events/faults.ts';
 import { isMemberUp, memberOn } from './model/etcd.ts';
 import { observe } from './model/observe.ts';
 import { logTrace, recordViolation } from './model/world.ts';
-import { whyNodesRemain, whyNotConverged, whyUnrelatedWorkRemains } from './plan-properties.ts';
+import { whyNodesRemain, whyNotConverged, whyUnrelatedWorkRemains } from './properties/plan-properties.ts';
 import { finishCall, settle, startOperation, tick, type Simulation } from './simulation.ts';
-import { advisedDeclaration } from './upgrade-edits.ts';
-import type { OperatorBehaviour } from './event-profiles.ts';
+import { advisedDeclaration } from './events/upgrade-edits.ts';
+import type { OperatorBehaviour } from './events/event-profiles.ts';
 
 /** The cluster must converge within this many simulated seconds after the faults end. */
 const convergenceLimitSeconds = 600;

@@ -1,16 +1,16 @@
-import type { StepActivities } from '../../activities/contracts/steps.ts';
-import { departureActivities } from '../../activities/steps/departure.ts';
-import { kubernetesActivities } from '../../activities/steps/kubernetes.ts';
-import { rebootActivities } from '../../activities/steps/reboots.ts';
-import { repairActivities } from '../../activities/steps/repairs.ts';
+import type { StepActivities } from '../../cluster/reconcile/step-activities.ts';
+import { departureActivities } from '../../activities/nodes/departure.ts';
+import { kubernetesActivities } from '../../activities/kubernetes/steps.ts';
+import { rebootActivities } from '../../activities/maintenance/reboots.ts';
+import { repairActivities } from '../../activities/maintenance/repairs.ts';
 import type { ClusterRecords, RebootRecord, RepairRecord } from '../../cluster/observation.ts';
-import type { Run } from './calls.ts';
-import { modelEtcdDeps } from './etcd-deps.ts';
-import { modelKubernetes } from './kubernetes-activities.ts';
+import type { Run } from './calls/calls.ts';
+import { modelEtcdDeps } from './calls/etcd-deps.ts';
+import { modelKubernetes } from './calls/kubernetes-activities.ts';
 import type { KillableWorker } from './killable-worker.ts';
 import { powerOff, powerOn } from './model/engine.ts';
 import { hostOf, isReachable, logTrace, recordViolation, type World } from './model/world.ts';
-import { modelFence, modelNodeLookup } from './deps.ts';
+import { modelFence, modelNodeLookup } from './calls/deps.ts';
 import type { Simulation } from './simulation.ts';
 
 /** Seconds for which a machine is down while it reboots. */

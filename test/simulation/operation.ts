@@ -1,13 +1,13 @@
-import type { Mandate } from '../../activities/contracts/mandates.ts';
-import type { StepActivities } from '../../activities/contracts/steps.ts';
-import { approvalsConsumedBy } from '../../cluster/approval.ts';
-import type { SetAside } from '../../cluster/decide/facts.ts';
+import type { Mandate } from '../../cluster/reconcile/mandates.ts';
+import type { StepActivities } from '../../cluster/reconcile/step-activities.ts';
+import { approvalsConsumedBy } from '../../cluster/approvals/approval.ts';
+import type { SetAside } from '../../cluster/reconcile/facts.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import type { OperationReport, Plan } from '../../cluster/plan.ts';
-import type { Unit } from '../../cluster/steps/definition.ts';
-import { type Step, unitsOf } from '../../cluster/steps/step.ts';
-import type { Run } from './calls.ts';
-import { modelActivities } from './activities.ts';
+import type { Unit } from '../../cluster/reconcile/step-definition.ts';
+import { type Step, unitsOf } from '../../cluster/reconcile/step.ts';
+import type { Run } from './calls/calls.ts';
+import { modelActivities } from './calls/activities.ts';
 import type { Simulation } from './simulation.ts';
 import { logTrace } from './model/world.ts';
 
@@ -17,7 +17,7 @@ const maxAttempts = 4;
 export type Report = Pick<OperationReport, 'outcome' | 'done' | 'blockers' | 'waits' | 'pending' | 'rounds'>;
 
 /**
- * Simulates one operation. Mirrors the loop of workflows/reconcile.workflow.ts and round.ts, with the model's clock and activities, but
+ * Simulates one operation. Mirrors the loop of workflows/reconcile/reconcile.workflow.ts and round.ts, with the model's clock and activities, but
  * with the real step sequences and the real decide().
  */
 export async function operate(simulation: Simulation, run: Run): Promise<Report> {

@@ -1,11 +1,11 @@
 import { converge } from './converge.ts';
-import { playEvent } from './events.ts';
+import { playEvent } from './events/events.ts';
 import { fleetOf } from './fleets.ts';
 import type { SpecCache } from './spec-cache.ts';
 import { convergedWorld, freshWorld } from './model/create-world.ts';
 import type { Violation, World } from './model/world.ts';
 import { createSimulation, settle } from './simulation.ts';
-import { eventProfileOf } from './event-profiles.ts';
+import { eventProfileOf } from './events/event-profiles.ts';
 
 export interface ScheduleResult {
   violations: Violation[];

@@ -1,12 +1,12 @@
 import { createSyncTracker, type SyncTracker } from '../../activities/etcd/sync-tracker.ts';
-import { approvalFacts, obsoleteApprovals } from '../../activities/approvals.ts';
-import { decide } from '../../cluster/decide/decide.ts';
-import type { StepActivities } from '../../activities/contracts/steps.ts';
-import type { ApprovalFacts } from '../../cluster/approval.ts';
-import type { SetAside } from '../../cluster/decide/facts.ts';
+import { approvalFacts, obsoleteApprovals } from '../../activities/approvals/approvals.ts';
+import { decide } from '../../cluster/reconcile/decide.ts';
+import type { StepActivities } from '../../cluster/reconcile/step-activities.ts';
+import type { ApprovalFacts } from '../../cluster/approvals/approval.ts';
+import type { SetAside } from '../../cluster/reconcile/facts.ts';
 import type { Observation } from '../../cluster/observation.ts';
 import type { Plan } from '../../cluster/plan.ts';
-import { createCalls, type Call, type Calls, type Decision, type Run } from './calls.ts';
+import { createCalls, type Call, type Calls, type Decision, type Run } from './calls/calls.ts';
 import type { SpecCache } from './spec-cache.ts';
 import { validGrantedApprovals, recordApprovalRequests, markApprovalsSpent, modelDate } from './model/approvals.ts';
 import { tickEngine } from './model/engine.ts';
@@ -16,8 +16,8 @@ import { observe, type BlindSpot } from './model/observe.ts';
 import { newestDeclaration, logTrace, recordViolation, type World } from './model/world.ts';
 import { operate, type Report } from './operation.ts';
 import { pick } from './schedules.ts';
-import { checkPlan } from './plan-properties.ts';
-import { afterEvent, afterObservation, createSafetyState, type SafetyState } from './properties.ts';
+import { checkPlan } from './properties/plan-properties.ts';
+import { afterEvent, afterObservation, createSafetyState, type SafetyState } from './properties/properties.ts';
 
 export interface Simulation {
   world: World;

@@ -1,6 +1,6 @@
-import type { StepActivities } from '../../activities/contracts/steps.ts';
+import type { StepActivities } from '../../cluster/reconcile/step-activities.ts';
 import type { Fence } from '../../activities/fence.ts';
-import type { NodeLookup } from '../../activities/steps/node-lookup.ts';
+import type { NodeLookup } from '../../activities/nodes/node-lookup.ts';
 import { controlPlaneNames } from '../../cluster/declaration/nodes.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import { isSynced, memberOn } from './model/etcd.ts';

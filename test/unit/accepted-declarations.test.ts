@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { componentSpec, componentsOf } from '../../cluster/components/component-spec.ts';
 import { isMapping } from '../../cluster/declaration/mapping.ts';
-import { parseAcceptedDeclaration, parseDeclaration } from '../../cluster/declaration/parse.ts';
+import { parseAcceptedDeclaration, parseDeclaration } from '../../cluster/declaration/parse/parse.ts';
 import { corednsDeployment } from '../../cluster/resources/built-in/coredns-deployment.ts';
 
 /**

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { components } from '../../cluster/components/component.ts';
 import { componentSpec, componentsOf } from '../../cluster/components/component-spec.ts';
-import { vaultKmsEncryption, declare } from '../../cluster/decide/testing/fleet.ts';
+import { vaultKmsEncryption, declare } from '../../cluster/reconcile/testing/fleet.ts';
 import { certificateRequest } from '../../cluster/certificates/catalogue.ts';
 import {
   certificateKinds,

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { z } from 'zod';
-import { loadSettings } from '../../activities/settings.ts';
+import { loadSettings } from '../../activities/manager/settings.ts';
 
 const root = new URL('../../', import.meta.url);
 const serviceSchema = z.object({

@@ -3,15 +3,15 @@ import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { parseRuntimeFacts, runtimeScript } from '../../activities/node/runtime-facts.ts';
-import { containerdConfigOf } from '../../cluster/node-needs/cgroup-driver.ts';
+import { parseRuntimeFacts, runtimeScript } from '../../activities/nodes/needs/runtime-facts.ts';
+import { containerdConfigOf } from '../../cluster/nodes/needs/cgroup-driver.ts';
 import {
   cgroupDriverOf,
   type ConfigEdit,
   pauseImageOf,
   setCgroupDriver,
   setPauseImage,
-} from '../../cluster/node-needs/containerd-config.ts';
+} from '../../cluster/nodes/needs/containerd-config.ts';
 
 /** A node that has only these files, by their path below /etc/containerd. */
 function nodeWith(files: Record<string, string>, version: string) {

@@ -3,8 +3,8 @@ import { posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { exitCodes } from '../../client/exit-codes.ts';
-import { parseDeclaration } from '../../cluster/declaration/parse.ts';
+import { exitCodes } from '../../client/cli/exit-codes.ts';
+import { parseDeclaration } from '../../cluster/declaration/parse/parse.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const read = (file: string) => readFileSync(posix.join(root, file), 'utf8');

@@ -1,7 +1,7 @@
 import { globSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
-import { declarationSchema } from '../../cluster/declaration/schema.ts';
+import { declarationSchema } from '../../cluster/declaration/schema/schema.ts';
 
 type Schema = z.core.JSONSchema.JSONSchema;
 

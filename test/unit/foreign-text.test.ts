@@ -4,19 +4,19 @@ import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { parse } from 'yaml';
-import { notifyActivities } from '../../activities/notify/notify.ts';
-import type { AcceptedDeclarations } from '../../activities/declarations.ts';
-import { checkLine } from '../../client/checks.ts';
-import { historyText } from '../../client/commands/history.ts';
-import { planText } from '../../client/commands/plan.ts';
-import { explanationText } from '../../client/commands/why.ts';
-import { explainFailure } from '../../client/failure.ts';
-import { formatData } from '../../client/output.ts';
-import { coloured as paint } from '../../client/paint.ts';
-import { ProgressView } from '../../client/progress.ts';
-import { reportText } from '../../client/report.ts';
-import { statusText } from '../../client/status-text.ts';
-import { outputTo } from '../../client/terminal.ts';
+import { notifyActivities } from '../../activities/notifications/notify.ts';
+import type { AcceptedDeclarations } from '../../activities/reconcile/declarations.ts';
+import { checkLine } from '../../client/manager/checks.ts';
+import { historyText } from '../../client/reconcile/history.ts';
+import { planText } from '../../client/apply/plan.ts';
+import { explanationText } from '../../client/reconcile/why.ts';
+import { explainFailure } from '../../client/cli/failure.ts';
+import { formatData } from '../../client/terminal/output.ts';
+import { coloured as paint } from '../../client/terminal/paint.ts';
+import { ProgressView } from '../../client/reconcile/progress.ts';
+import { reportText } from '../../client/reconcile/report.ts';
+import { statusText } from '../../client/reconcile/status-text.ts';
+import { outputTo } from '../../client/terminal/terminal.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import { inMarkdown, escapedLine, escapeControlCharacters } from '../../cluster/foreign-text.ts';
 import type { OperationReport } from '../../cluster/plan.ts';
@@ -276,9 +276,9 @@ describe('no output bypasses the escaping', () => {
       .filter(({ file, line }) => pattern.test(line) && !except.includes(file))
       .map(({ file, line }) => `${file}: ${line.trim()}`);
 
-  test('cke-client writes to stdout and stderr only through client/terminal.ts', () => {
+  test('cke-client writes to stdout and stderr only through client/terminal/terminal.ts', () => {
     const streams = /\bconsole\.\w+\(|process\.std(?:out|err)\.write|import .*\bstd(?:out|err)\b.*'node:process'/u;
-    expect(matchingLines(streams, ['client'], ['client/terminal.ts', 'client/paint.ts'])).toEqual([]);
+    expect(matchingLines(streams, ['client'], ['client/terminal/terminal.ts', 'client/terminal/paint.ts'])).toEqual([]);
   });
 
   test('the Temporal worker writes to stdout and stderr only through its logger and a few known files', () => {
@@ -289,9 +289,9 @@ describe('no output bypasses the escaping', () => {
       'worker/logins.ts',
       'worker/gateways.ts',
       'worker/build-bundle.ts',
-      'activities/require-node.ts',
-      'activities/steps/reboots.ts',
-      'activities/vault/issue.ts',
+      'activities/manager/require-node.ts',
+      'activities/maintenance/reboots.ts',
+      'activities/certificates/vault/issue.ts',
     ];
     expect(matchingLines(streams, ['worker', 'activities', 'workflows', 'cluster'], known)).toEqual([]);
   });

@@ -60,8 +60,8 @@ describe('transitive imports', () => {
       'workflows/index.ts',
       /^(zod|yaml|node:.*|@temporalio\/(client|worker|activity))$|^(activities|worker|client|lab|test)\//,
     ],
-    ['cluster/decide/decide.ts', /^(zod|yaml|node:.*|@temporalio\/.*)$/],
-    ['cluster/steps/step.ts', /^(zod|yaml|node:.*|@temporalio\/.*)$/],
+    ['cluster/reconcile/decide.ts', /^(zod|yaml|node:.*|@temporalio\/.*)$/],
+    ['cluster/reconcile/step.ts', /^(zod|yaml|node:.*|@temporalio\/.*)$/],
   ])('%s loads no forbidden module', (entry, forbidden) => {
     const wrong = [...loadedFrom(entry, imports)].filter(([loaded]) => forbidden.test(loaded));
     expect(wrong.map(([, chain]) => chain.join(' → '))).toEqual([]);
@@ -74,10 +74,10 @@ describe('the packages that cke-client loads at startup', () => {
 
   test.each([
     ['client/run.ts', ['commander']],
-    ['client/commands/completion.ts', []],
-    ['client/commands/versions.ts', ['cli-table3', 'yaml']],
-    ['client/commands/validate.ts', ['cli-table3', 'ipaddr.js', 'yaml', 'zod']],
-    ['client/commands/new.ts', ['commander', 'ipaddr.js', 'yaml', 'zod']],
+    ['client/completion/completion.ts', []],
+    ['client/upgrades/versions.ts', ['cli-table3', 'yaml']],
+    ['client/declaration/validate.ts', ['cli-table3', 'ipaddr.js', 'yaml', 'zod']],
+    ['client/declaration/new.ts', ['commander', 'ipaddr.js', 'yaml', 'zod']],
   ])('%s: %j', (entry, packages) => {
     const loaded = [...loadedFrom(entry, staticImports).keys()];
     expect(loaded.filter((one) => !/\.ts$|^node:/.test(one)).sort()).toEqual(packages);

@@ -1,8 +1,8 @@
 import { env } from 'node:process';
 import { expect, test } from 'vitest';
-import { validateChange } from '../../cluster/declaration/changes.ts';
+import { validateChange } from '../../cluster/declaration/rules/changes.ts';
 import { generatedText, parseTemplate } from '../../cluster/declaration/inventory-template.ts';
-import { nodeSchema } from '../../cluster/declaration/node-schema.ts';
+import { nodeSchema } from '../../cluster/declaration/schema/node-schema.ts';
 import { accepted } from '../../cluster/declaration/testing/minimal.ts';
 import { memoByIdentity } from '../../cluster/memo.ts';
 import type { Machine } from '../../cluster/inventory/machine.ts';

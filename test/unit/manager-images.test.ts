@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { z } from 'zod';
-import { imageRecipes } from '../../lab/images.ts';
+import { imageRecipes } from '../../lab/images/images.ts';
 import { managerImages } from '../../lab/manager/images.ts';
 
 const compose = z.object({ services: z.record(z.string(), z.object({ image: z.string() })) });

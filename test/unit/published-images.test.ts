@@ -3,9 +3,9 @@ import { componentSpec } from '../../cluster/components/component-spec.ts';
 import { components, componentInfo } from '../../cluster/components/component.ts';
 import { accepted, document, withKms } from '../../cluster/declaration/testing/minimal.ts';
 import { defaultImages, imageNames } from '../../cluster/declaration/images.ts';
-import { defaultKubernetesVersion, minors } from '../../cluster/declaration/minors.ts';
-import { imageRecipes, moreImages } from '../../lab/images.ts';
-import { publishedImages, type PublishedImage } from '../../lab/published-images.ts';
+import { defaultKubernetesVersion, minors } from '../../cluster/declaration/versions/minors.ts';
+import { imageRecipes, moreImages } from '../../lab/images/images.ts';
+import { publishedImages, type PublishedImage } from '../../lab/images/published-images.ts';
 
 const publishedImageByName: Partial<Record<string, PublishedImage>> = publishedImages;
 const declaration = accepted(document(withKms));
@@ -17,7 +17,7 @@ test('each default image has an entry in publishedImages', () => {
 test.each(imageNames)('every lab has the default image %s, built from its entry in publishedImages', (name) => {
   const image = defaultImages(defaultKubernetesVersion)[name];
   const recipe = [...imageRecipes, ...moreImages['kms too']].find((one) => one.name === image);
-  expect(recipe?.facts, `${image}: update lab/versions.ts and lab/images.ts to match`).toEqual(
+  expect(recipe?.facts, `${image}: update lab/versions.ts and lab/images/images.ts to match`).toEqual(
     publishedImageByName[name],
   );
 });

@@ -1,14 +1,14 @@
 import { describe, expect, test } from 'vitest';
-import { whyNotAnswerable, type ApprovalRecord } from '../../activities/store/approvals.ts';
-import { decide } from '../../cluster/decide/decide.ts';
-import { controlPlaneRemovalProblems } from '../../cluster/decide/change-rules.ts';
-import { resized } from '../../cluster/decide/testing/membership.ts';
-import { validateChange } from '../../cluster/declaration/changes.ts';
-import { validateEnrolment } from '../../cluster/declaration/enrolment.ts';
-import type { Problem } from '../../cluster/declaration/problem.ts';
+import { whyNotAnswerable, type ApprovalRecord } from '../../activities/approvals/approval-store.ts';
+import { decide } from '../../cluster/reconcile/decide.ts';
+import { controlPlaneRemovalProblems } from '../../cluster/apply/change-rules.ts';
+import { resized } from '../../cluster/reconcile/testing/membership.ts';
+import { validateChange } from '../../cluster/declaration/rules/changes.ts';
+import { validateEnrolment } from '../../cluster/declaration/rules/enrolment.ts';
+import type { Problem } from '../../cluster/declaration/problems/problem.ts';
 import { accepted, document, fleet, nodes, options, refused } from '../../cluster/declaration/testing/minimal.ts';
-import { mayRestore } from '../../cluster/etcd/restore.ts';
-import { changedSince } from '../../cluster/saved-plan.ts';
+import { mayRestore } from '../../cluster/backups/restore.ts';
+import { changedSince } from '../../cluster/apply/saved-plan.ts';
 import type { EtcdView } from '../../cluster/view.ts';
 
 const rolling = { update_strategy: 'update_strategy: {rolling_replace: true}' };

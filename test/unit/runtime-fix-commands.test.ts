@@ -3,10 +3,10 @@ import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { installDocker } from '../../cluster/node-needs/packages.ts';
-import { oldRuntimes } from '../../cluster/node-needs/old-runtimes.ts';
-import { unmetRuntimeRequirements } from '../../cluster/node-needs/runtime-requirements.ts';
-import { ordinaryRequirements, readyNode } from '../../cluster/node-needs/testing/ready-node.ts';
+import { installDocker } from '../../cluster/nodes/needs/packages.ts';
+import { oldRuntimes } from '../../cluster/nodes/needs/old-runtimes.ts';
+import { unmetRuntimeRequirements } from '../../cluster/nodes/needs/runtime-requirements.ts';
+import { ordinaryRequirements, readyNode } from '../../cluster/nodes/needs/testing/ready-node.ts';
 
 /** Runs the recommended fix commands, except the restart, on a temporary config file and returns its new contents. */
 function fixedConfig(text: string, containerd: Partial<typeof readyNode.containerd>): string {

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import type { PendingApproval } from '../../cluster/approval.ts';
+import type { PendingApproval } from '../../cluster/approvals/approval.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import type { DrainNode } from '../../cluster/steps/node-steps.ts';
-import { complaintOf } from '../../client/failure.ts';
+import type { DrainNode } from '../../cluster/nodes/node-steps.ts';
+import { complaintOf } from '../../client/cli/failure.ts';
 import { approve, clusterWorkflowId, operationWorkflowId, reject } from '../../workflows/contracts.ts';
 import { recordHistory } from './record.ts';
 import { nodeAttributesStep, nothingToDo, scriptActivities, decisionWithSteps } from './script.ts';

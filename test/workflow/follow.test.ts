@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { follow } from '../../client/follow.ts';
+import { follow } from '../../client/reconcile/follow.ts';
 import { clusterWorkflowId, operationWorkflowId } from '../../workflows/contracts.ts';
 import { nodeAttributesStep, scriptActivities, decisionWithSteps } from './script.ts';
 import { gate, withTestCluster, until } from './test-cluster.ts';

@@ -1,18 +1,18 @@
 import { WithStartWorkflowOperation, type Client } from '@temporalio/client';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { approvalActivities } from '../../activities/approvals.ts';
+import { approvalActivities } from '../../activities/approvals/approvals.ts';
 import type { Activities } from '../../activities/contracts/activities.ts';
-import { campaignActivities } from '../../activities/campaigns.ts';
-import { acceptedDeclarations } from '../../activities/declarations.ts';
-import { peopleActivities } from '../../activities/people.ts';
+import { campaignActivities } from '../../activities/reconcile/campaigns.ts';
+import { acceptedDeclarations } from '../../activities/reconcile/declarations.ts';
+import { peopleActivities } from '../../activities/access/people.ts';
 import { personOf } from '../../activities/store/people.ts';
 import { createStore, type Store } from '../../activities/store/store.ts';
-import type { PersonRole } from '../../activities/vault/person-roles.ts';
-import { explainFailure } from '../../client/failure.ts';
-import { askToWrite } from '../../client/ask-worker.ts';
-import { storeWithRequester } from '../../client/store-with-requester.ts';
-import { ensureInventorySchedule } from '../../client/schedules.ts';
-import type { PendingApproval } from '../../cluster/approval.ts';
+import type { PersonRole } from '../../activities/access/vault/person-roles.ts';
+import { explainFailure } from '../../client/cli/failure.ts';
+import { askToWrite } from '../../client/session/ask-worker.ts';
+import { storeWithRequester } from '../../client/session/store-with-requester.ts';
+import { ensureInventorySchedule } from '../../client/manager/schedules.ts';
+import type { PendingApproval } from '../../cluster/approvals/approval.ts';
 import { document } from '../../cluster/declaration/testing/minimal.ts';
 import type { InventoryRun } from '../../cluster/inventory/inventory-run.ts';
 import {

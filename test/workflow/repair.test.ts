@@ -1,6 +1,6 @@
 import { WorkflowFailedError } from '@temporalio/client';
 import { expect, test } from 'vitest';
-import { cancelledByText, startCampaign, stateOfCampaign } from '../../client/campaign.ts';
+import { cancelledByText, startCampaign, stateOfCampaign } from '../../client/session/campaign.ts';
 import type { RepairCheckResult, RepairOrder } from '../../activities/contracts/campaigns.ts';
 import {
   rebootWorkflowId,

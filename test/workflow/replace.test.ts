@@ -1,6 +1,6 @@
 import { CancelledFailure, WorkflowFailedError, type WorkflowHandle } from '@temporalio/client';
 import { describe, expect, test } from 'vitest';
-import { followCampaign } from '../../client/follow-campaign.ts';
+import { followCampaign } from '../../client/session/follow-campaign.ts';
 import { CkeError, type Complaint } from '../../cluster/errors.ts';
 import { replaceWorkflowId, replacementProgress, type ReplaceNode } from '../../workflows/contracts.ts';
 import type { replaceNode } from '../../workflows/index.ts';

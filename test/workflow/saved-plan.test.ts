@@ -1,7 +1,7 @@
 import { WorkflowUpdateFailedError } from '@temporalio/client';
 import { describe, expect, test } from 'vitest';
 import { CkeError } from '../../cluster/errors.ts';
-import type { PlannedChange } from '../../cluster/saved-plan.ts';
+import type { PlannedChange } from '../../cluster/apply/saved-plan.ts';
 import { nodeAttributesStep, scriptActivities, decisionWithSteps } from './script.ts';
 import { gate, withTestCluster, until } from './test-cluster.ts';
 

@@ -3,7 +3,7 @@ import { asActivities } from '../../activities/activity.ts';
 import type { Activities } from '../../activities/contracts/activities.ts';
 import type { Decision, Round } from '../../activities/contracts/operations.ts';
 import type { OperationReport, Plan } from '../../cluster/plan.ts';
-import type { UpdateNodeAttributes } from '../../cluster/steps/node-steps.ts';
+import type { UpdateNodeAttributes } from '../../cluster/nodes/node-steps.ts';
 
 export interface Script {
   /** Returns the result of each observation, numbered from 1. A result without a plan means that there is nothing to do. */

@@ -9,7 +9,7 @@ import type { Activities } from '../../activities/contracts/activities.ts';
 import type { KeyChangeCheckResult } from '../../activities/contracts/campaigns.ts';
 import { defaultImages } from '../../cluster/declaration/images.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import type { Notification, Subscription } from '../../cluster/notification.ts';
+import type { Notification, Subscription } from '../../cluster/notifications/notification.ts';
 import type * as workflows from '../../workflows/index.ts';
 import { isRecorded, isToBeRecorded, recordHistory } from './record.ts';
 import { scriptActivities } from './script.ts';

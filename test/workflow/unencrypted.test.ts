@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { Worker } from '@temporalio/worker';
 import { expect, inject, test } from 'vitest';
-import { createPayloadCodec } from '../../activities/payloads/codec.ts';
-import { explainFailure } from '../../client/failure.ts';
+import { createPayloadCodec } from '../../activities/manager/payloads/codec.ts';
+import { explainFailure } from '../../client/cli/failure.ts';
 import { markUnencrypted } from '../../worker/unencrypted.ts';
 import { clusterWorkflowId, replaceWorkflowId, requestReconcile, wake } from '../../workflows/contracts.ts';
 import { historiesDirectory } from './record.ts';

@@ -2,7 +2,7 @@ import { request } from 'node:https';
 import { argv, stdin, stdout } from 'node:process';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ClientCredentials } from '../../activities/credentials.ts';
+import type { ClientCredentials } from '../../activities/access/own-credentials.ts';
 import { fromJson } from '../scenarios/support/json.ts';
 import type { RiversRequest } from './rivers-clients.ts';
 

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ClientCredentials } from '../../activities/credentials.ts';
+import type { ClientCredentials } from '../../activities/access/own-credentials.ts';
 import { openEtcdGateway, type MemberList } from '../../activities/etcd/gateway.ts';
 import { clientUrl } from '../../activities/etcd/gateways.ts';
 import type { MemberSample } from './members.ts';

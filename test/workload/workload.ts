@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ClientCredentials } from '../../activities/credentials.ts';
+import type { ClientCredentials } from '../../activities/access/own-credentials.ts';
 import { openEtcdClient } from '../../activities/etcd/client.ts';
 import { clientUrl } from '../../activities/etcd/gateways.ts';
 import { createRequestSender } from '../../activities/kubernetes/request.ts';

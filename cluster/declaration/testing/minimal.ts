@@ -1,6 +1,6 @@
 import type { Declaration } from '../declaration.ts';
-import { parseDeclaration } from '../parse.ts';
-import type { Problem } from '../problem.ts';
+import { parseDeclaration } from '../parse/parse.ts';
+import type { Problem } from '../problems/problem.ts';
 
 /**
  * Builds a small valid document. Each entry of `fields` is YAML text that replaces the default field of the same name, or adds a field.

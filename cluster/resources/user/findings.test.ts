@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { declare } from '../../decide/testing/fleet.ts';
+import { declare } from '../../reconcile/testing/fleet.ts';
 import type { AppliedResource } from './applied.ts';
 import { findingsOf, type LiveResource } from './findings.ts';
 

@@ -1,13 +1,13 @@
 import { cpuUsage } from 'node:process';
-import { acceptedDeclarations } from '../../../activities/declarations.ts';
-import { viewActivities } from '../../../activities/operation.ts';
-import { observeCluster } from '../../../activities/observe/observe-cluster.ts';
+import { acceptedDeclarations } from '../../../activities/reconcile/declarations.ts';
+import { viewActivities } from '../../../activities/reconcile/operation.ts';
+import { observeCluster } from '../../../activities/reconcile/observe/observe-cluster.ts';
 import type { Store } from '../../../activities/store/store.ts';
-import { planText } from '../../../client/commands/plan.ts';
-import { plain } from '../../../client/paint.ts';
-import { nodeTable } from '../../../client/status-text.ts';
-import { decide } from '../../../cluster/decide/decide.ts';
-import { converged, untouched } from '../../../cluster/decide/testing/fleet.ts';
+import { planText } from '../../../client/apply/plan.ts';
+import { plain } from '../../../client/terminal/paint.ts';
+import { nodeTable } from '../../../client/reconcile/status-text.ts';
+import { decide } from '../../../cluster/reconcile/decide.ts';
+import { converged, untouched } from '../../../cluster/reconcile/testing/fleet.ts';
 import { declareFleet, fleetYaml, withRecords } from '../../fleet/declare-fleet.ts';
 import { nodesFromMemory, fakeObserveDeps } from '../../fleet/from-memory.ts';
 

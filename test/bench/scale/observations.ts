@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { cpuUsage } from 'node:process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { decide } from '../../../cluster/decide/decide.ts';
+import { decide } from '../../../cluster/reconcile/decide.ts';
 import { fleetFixture, createFleetObserver, type FleetOptions } from '../../fleet/fleet-observer.ts';
 import type { FleetStats } from '../../fleet/serve.ts';
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
-import { loadSettings, type Settings } from '../../../activities/settings.ts';
+import { loadSettings, type Settings } from '../../../activities/manager/settings.ts';
 import { createVaultClient, vaultClientOptionsOf } from '../../../activities/vault/client.ts';
 import type { FleetSite } from '../../fleet/site.ts';
 

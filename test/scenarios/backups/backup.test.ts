@@ -1,7 +1,7 @@
 import { ScheduleNotFoundError } from '@temporalio/client';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { BackupOutcome } from '../../../activities/contracts/operations.ts';
-import type { BackupRecord, Drill } from '../../../cluster/etcd/backup.ts';
+import type { BackupRecord, Drill } from '../../../cluster/backups/backup.ts';
 import { backupWorkflowId } from '../../../workflows/contracts.ts';
 import { writeDeclaration } from '../support/declaration.ts';
 import { fromJson } from '../support/json.ts';

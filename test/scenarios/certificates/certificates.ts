@@ -2,7 +2,7 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { parse } from 'yaml';
 import { authorities } from '../../../cluster/certificates/certificate.ts';
 import type { Authority } from '../../../cluster/certificates/certificate.ts';
-import type { LabNode } from '../../../lab/lab-node.ts';
+import type { LabNode } from '../../../lab/node/lab-node.ts';
 import { fromJson } from '../support/json.ts';
 import { decodeBase64 } from '../support/api-client.ts';
 import { cluster, run } from '../support/harness.ts';

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { RebootView } from '../../../cluster/reboot.ts';
+import type { RebootView } from '../../../cluster/maintenance/reboot.ts';
 import { withWorkerKillAtEachBoundary } from '../support/worker-kills.ts';
 import { declaredNames, writeDeclaration } from '../support/declaration.ts';
 import { fromJson } from '../support/json.ts';

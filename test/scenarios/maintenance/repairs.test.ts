@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { RepairView } from '../../../cluster/repair.ts';
+import type { RepairView } from '../../../cluster/maintenance/repair.ts';
 import { withWorkerKillAtEachBoundary } from '../support/worker-kills.ts';
 import { declaredNames, writeDeclaration } from '../support/declaration.ts';
 import { fromJson } from '../support/json.ts';

@@ -2,7 +2,7 @@ import { env } from 'node:process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { HistoryEntry } from '../../../activities/store/history.ts';
-import type { ClusterSituation } from '../../../client/commands/status.ts';
+import type { ClusterSituation } from '../../../client/reconcile/status.ts';
 import { identityOf, retryingApiClient } from '../support/api-client.ts';
 import { fromJson } from '../support/json.ts';
 import {

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { LabNode } from '../../../lab/lab-node.ts';
+import type { LabNode } from '../../../lab/node/lab-node.ts';
 import { containerOn } from '../support/containers.ts';
 import { writeDeclaration } from '../support/declaration.ts';
 import { cluster, lab } from '../support/harness.ts';

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { LabNode } from '../../../lab/lab-node.ts';
+import type { LabNode } from '../../../lab/node/lab-node.ts';
 import { makeManagerImages } from '../../../lab/manager/images.ts';
 import { Progress } from '../../../lab/progress.ts';
 import program from '../../../package.json' with { type: 'json' };

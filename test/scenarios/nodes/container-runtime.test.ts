@@ -1,7 +1,7 @@
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { PreparedNode } from '../../../client/prepare-nodes.ts';
+import type { PreparedNode } from '../../../client/nodes/prepare-nodes.ts';
 import { nodeEntry, spare, writeDeclaration } from '../support/declaration.ts';
 import { fromJson } from '../support/json.ts';
 import { ensureCluster, untilReady } from '../support/cluster-setup.ts';

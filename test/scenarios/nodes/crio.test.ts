@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { busyboxImage, imageRecipes } from '../../../lab/images.ts';
+import { busyboxImage, imageRecipes } from '../../../lab/images/images.ts';
 import { containerOn } from '../support/containers.ts';
 import { declaredNames, workerNames, writeDeclaration } from '../support/declaration.ts';
 import { fromJson } from '../support/json.ts';

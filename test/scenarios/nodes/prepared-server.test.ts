@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { PreparedNode } from '../../../client/prepare-nodes.ts';
+import type { PreparedNode } from '../../../client/nodes/prepare-nodes.ts';
 import { nodeEntry, writeDeclaration } from '../support/declaration.ts';
 import { fromJson } from '../support/json.ts';
 import { ensureCluster, untilReady } from '../support/cluster-setup.ts';

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import process, { env } from 'node:process';
 import { run as runProgram } from '../../../lab/command.ts';
-import { registryProgram } from '../../../lab/registry.ts';
+import { registryProgram } from '../../../lab/servers/registry.ts';
 import { dockerOf } from '../support/containers.ts';
 import { declaredNames } from '../support/declaration.ts';
 import { lab, until } from '../support/harness.ts';

@@ -4,7 +4,7 @@ import { env } from 'node:process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parseDocument, type Document } from 'yaml';
-import { exampleDeclaration } from '../../../lab/demo-declaration.ts';
+import { exampleDeclaration } from '../../../lab/demo/declaration.ts';
 import { repository, writeAtomically } from '../../../lab/state.ts';
 import { prepareKubectl } from '../support/cluster-setup.ts';
 import { apply, cke, cluster, formatSeconds, kubectl, lab, printMeasurement, run } from '../support/harness.ts';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { beforeAll, describe, expect, test } from 'vitest';
-import type { LabNode } from '../../../lab/lab-node.ts';
+import type { LabNode } from '../../../lab/node/lab-node.ts';
 import { vaultWorkflowId, type DestructionProgress } from '../../../workflows/contracts.ts';
 import { allContainers } from '../support/containers.ts';
 import { withWorkerKills } from '../support/worker-kills.ts';

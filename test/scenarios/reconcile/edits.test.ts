@@ -1,6 +1,6 @@
 import type { Document } from 'yaml';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { nodesOf, type Step } from '../../../cluster/steps/step.ts';
+import { nodesOf, type Step } from '../../../cluster/reconcile/step.ts';
 import { containerIds, changedContainers } from '../support/containers.ts';
 import { declaredNames, nodeEntry, spare, workerNames, writeDeclaration } from '../support/declaration.ts';
 import { fromJson } from '../support/json.ts';

@@ -1,7 +1,7 @@
 import Docker from 'dockerode';
 import { components } from '../../../cluster/components/component.ts';
 import type { IssuedCertificate } from '../../../cluster/certificates/certificate.ts';
-import type { LabNode } from '../../../lab/lab-node.ts';
+import type { LabNode } from '../../../lab/node/lab-node.ts';
 import { fromJson } from './json.ts';
 import { lab } from './harness.ts';
 

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { env } from 'node:process';
 import type { Document } from 'yaml';
-import { exampleDeclaration } from '../../../lab/demo-declaration.ts';
+import { exampleDeclaration } from '../../../lab/demo/declaration.ts';
 import { writeAtomically } from '../../../lab/state.ts';
 import { cluster, lab } from './harness.ts';
 

@@ -5,7 +5,7 @@ import type { Lab } from '../../../lab/lab.ts';
 import { Progress } from '../../../lab/progress.ts';
 import type { Plan, OperationReport } from '../../../cluster/plan.ts';
 import type { HistoryEntry } from '../../../activities/store/history.ts';
-import type { ClusterSituation } from '../../../client/commands/status.ts';
+import type { ClusterSituation } from '../../../client/reconcile/status.ts';
 import { fromJson } from './json.ts';
 import { inReusedClient } from './reused-client.ts';
 

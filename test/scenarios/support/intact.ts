@@ -2,7 +2,7 @@ import { expect } from 'vitest';
 import { componentsOf } from '../../../cluster/components/component-spec.ts';
 import type { Declaration, NodeDeclaration } from '../../../cluster/declaration/declaration.ts';
 import { controlPlaneNames } from '../../../cluster/declaration/nodes.ts';
-import { parseDeclaration } from '../../../cluster/declaration/parse.ts';
+import { parseDeclaration } from '../../../cluster/declaration/parse/parse.ts';
 import { canonicalSerial, certificateKeyPairsOn, serialsForNodes } from '../certificates/certificates.ts';
 import { allContainers, certificatesOf } from './containers.ts';
 import type { Container } from './containers.ts';

@@ -1,4 +1,4 @@
-import '../../../activities/compile-cache.ts';
+import '../../../activities/manager/compile-cache.ts';
 import process from 'node:process';
 import type { RunResult } from '../../../lab/command.ts';
 import type { ClientCall } from './reused-client.ts';

@@ -1,7 +1,7 @@
-import { ownCredentials, type ClientCredentials } from '../../../activities/credentials.ts';
+import { ownCredentials, type ClientCredentials } from '../../../activities/access/own-credentials.ts';
 import type { Deps } from '../../../activities/create-activities.ts';
-import { acceptedDeclarations } from '../../../activities/declarations.ts';
-import { loadSettings } from '../../../activities/settings.ts';
+import { acceptedDeclarations } from '../../../activities/reconcile/declarations.ts';
+import { loadSettings } from '../../../activities/manager/settings.ts';
 import type { Declaration } from '../../../cluster/declaration/declaration.ts';
 import { closeDeps, openDeps } from '../../../worker/deps.ts';
 import { cluster, lab } from './harness.ts';

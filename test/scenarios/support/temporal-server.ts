@@ -1,7 +1,7 @@
 import { type Client, ScheduleNotFoundError } from '@temporalio/client';
-import { loadSettings } from '../../../activities/settings.ts';
-import { openVault } from '../../../client/session.ts';
-import { connectTemporal } from '../../../client/temporal.ts';
+import { loadSettings } from '../../../activities/manager/settings.ts';
+import { openVault } from '../../../client/session/session.ts';
+import { connectTemporal } from '../../../client/session/temporal.ts';
 import { operationWorkflowId } from '../../../workflows/contracts.ts';
 import { operationsSince } from '../../bench/operation-history.ts';
 import { cluster, lab, until } from './harness.ts';

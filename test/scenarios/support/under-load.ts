@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import type { LabNode } from '../../../lab/lab-node.ts';
+import type { LabNode } from '../../../lab/node/lab-node.ts';
 import { checkHistory, tally } from '../../workload/check.ts';
 import { checkMembers } from '../../workload/members.ts';
 import { sampleMembers } from '../../workload/sample-members.ts';

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { PlanPreview } from '../../../cluster/saved-plan.ts';
+import type { PlanPreview } from '../../../cluster/apply/saved-plan.ts';
 import { currentVersions, previousVersions } from '../../../lab/versions.ts';
 import type { ImagesProgress } from '../../../workflows/contracts.ts';
 import { writeDeclaration } from '../support/declaration.ts';

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import type { OperationReport } from '../../../cluster/plan.ts';
-import type { ImageChoice } from '../../../lab/image-store.ts';
+import type { ImageChoice } from '../../../lab/images/image-store.ts';
 import { repository, writeAtomically } from '../../../lab/state.ts';
 import { allContainers } from '../support/containers.ts';
 import { declaredNames, workerNames } from '../support/declaration.ts';

@@ -4,15 +4,15 @@ import {
   whyNotAnswerable,
   withAnswer,
   type AnswerInput,
-} from '../../../activities/store/approvals.ts';
-import type { ApprovalRecord } from '../../../activities/store/approvals.ts';
-import { describeSubject, type PendingApproval } from '../../../cluster/approval.ts';
+} from '../../../activities/approvals/approval-store.ts';
+import type { ApprovalRecord } from '../../../activities/approvals/approval-store.ts';
+import { describeSubject, type PendingApproval } from '../../../cluster/approvals/approval.ts';
 import { newestDeclaration, logTrace, type World } from './world.ts';
 
 /** The model's current time as a `Date`, for the real code. */
 export const modelDate = ({ now }: World): Date => new Date(now * 1000);
 
-/** Records approval requests, as activities/operation.ts does after each decision. */
+/** Records approval requests, as activities/reconcile/operation.ts does after each decision. */
 export function recordApprovalRequests(world: World, requests: PendingApproval[]): void {
   const { expire_after_hours: expireAfterHours } = newestDeclaration(world).approvals;
   for (const request of requests) {

@@ -1,12 +1,12 @@
 import type { Component } from '../../../cluster/components/component.ts';
 import { componentsOf } from '../../../cluster/components/component-spec.ts';
-import { cniConfiguration } from '../../../cluster/components/cni.ts';
+import { cniConfiguration } from '../../../cluster/components/specs/cni.ts';
 import type { Declaration, NodeDeclaration } from '../../../cluster/declaration/declaration.ts';
 import { toEnrolledNode } from '../../../cluster/declaration/enrolled.ts';
 import { controlPlanes, nodeNamed, controlPlaneNames } from '../../../cluster/declaration/nodes.ts';
-import { attributeChanges } from '../../../cluster/node-attributes/attribute-changes.ts';
+import { attributeChanges } from '../../../cluster/nodes/attribute-changes.ts';
 import type { OwnedAttributes } from '../../../cluster/observation.ts';
-import { containerLabels } from '../../../activities/container-labels.ts';
+import { containerLabels } from '../../../activities/components/container-labels.ts';
 import { create } from './engine.ts';
 import type { SpecCache } from '../spec-cache.ts';
 import { spareControlPlane, spareWorker, type FleetShape } from './fleet.ts';

@@ -1,4 +1,4 @@
-import type { FileSet } from '../../../activities/node/file-set.ts';
+import type { FileSet } from '../../../activities/nodes/files/file-set.ts';
 import type { IssuedCertificate } from '../../../cluster/certificates/certificate.ts';
 
 /** A component's installed files, as its process reads them. In the model, files hold only the names of issuers and keys, not PEM data. */

@@ -1,5 +1,5 @@
 import type { ApprovalReason } from '../../../cluster/declaration/maintenance.ts';
-import { parseDeclaration } from '../../../cluster/declaration/parse.ts';
+import { parseDeclaration } from '../../../cluster/declaration/parse/parse.ts';
 import type { Declaration, NodeDeclaration } from '../../../cluster/declaration/declaration.ts';
 
 /** How many nodes a simulated cluster has. Spare machines exist from the start, and may be added to the declaration later. */

@@ -1,7 +1,7 @@
 import { isControlPlane } from '../../../cluster/declaration/nodes.ts';
 import type { Component } from '../../../cluster/components/component.ts';
-import { peerUrl } from '../../../cluster/components/etcd.ts';
-import { etcdNodes } from '../../../cluster/decide/etcd-nodes.ts';
+import { peerUrl } from '../../../cluster/components/specs/etcd.ts';
+import { etcdNodes } from '../../../cluster/etcd/etcd-nodes.ts';
 import { departedNode } from '../../../cluster/declaration/enrolled.ts';
 import type {
   ContainerObservation,
@@ -11,7 +11,7 @@ import type {
   NodeObservation,
   Observation,
 } from '../../../cluster/observation.ts';
-import { readLabels } from '../../../activities/container-labels.ts';
+import { readLabels } from '../../../activities/components/container-labels.ts';
 import { recordedDisk, isSynced, memberDisk } from './etcd.ts';
 import { healthOf, servingApiServers } from './serving.ts';
 import { kubeletVersionText, versionOf } from './versions.ts';

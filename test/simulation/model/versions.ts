@@ -1,5 +1,5 @@
 import { versionOfImage } from '../../../cluster/declaration/image-reference.ts';
-import type { Version } from '../../../cluster/declaration/versions.ts';
+import type { Version } from '../../../cluster/declaration/versions/versions.ts';
 import { specOf } from './engine.ts';
 import type { ModelContainer, World } from './world.ts';
 

@@ -1,8 +1,8 @@
-import type { ApprovalRecord } from '../../../activities/store/approvals.ts';
+import type { ApprovalRecord } from '../../../activities/approvals/approval-store.ts';
 import type { Component } from '../../../cluster/components/component.ts';
 import type { ComponentSpec } from '../../../cluster/components/spec.ts';
 import type { Declaration } from '../../../cluster/declaration/declaration.ts';
-import type { Version } from '../../../cluster/declaration/versions.ts';
+import type { Version } from '../../../cluster/declaration/versions/versions.ts';
 import type { Endpoints } from '../../../cluster/resources/endpoint-slice.ts';
 import type { InstalledSet } from './file-sets.ts';
 import type { ClusterRecords, ContainerObservation, EtcdRecord, KubernetesNode } from '../../../cluster/observation.ts';

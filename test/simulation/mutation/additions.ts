@@ -1,6 +1,6 @@
 import { deletionEdit, caughtBySmallStates, type Mutant } from './mutant.ts';
 
-const addition = 'cluster/etcd/addition.ts';
+const addition = 'cluster/etcd/membership/addition.ts';
 const members = 'activities/etcd/members.ts';
 const inMayAddLearner = { file: addition, after: 'export function mayAddLearner' };
 const inMayPromote = { file: addition, after: 'export function mayPromote' };

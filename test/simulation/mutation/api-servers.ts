@@ -1,8 +1,8 @@
 import { caughtBySchedules, caughtByTest, type Mutant } from './mutant.ts';
 
-const apiServers = 'cluster/decide/api-servers.ts';
-const decideFile = 'cluster/decide/decide.ts';
-const recovering = 'cluster/decide/recovering-api-servers.ts';
+const apiServers = 'cluster/components/rollout/api-servers.ts';
+const decideFile = 'cluster/reconcile/decide.ts';
+const recovering = 'cluster/components/rollout/recovering-api-servers.ts';
 
 /** Mutants of the guards on API servers and rollouts. */
 export const apiServerMutants: Mutant[] = [
@@ -49,13 +49,13 @@ export const apiServerMutants: Mutant[] = [
       'canary',
       'a new spec is deployed to only one node until it is seen healthy there',
       {
-        file: 'cluster/decide/rollout.ts',
+        file: 'cluster/components/rollout/rollout.ts',
         after: 'function selectReplacements',
         find: 'proven ? atOnce : 1',
         put: 'atOnce',
       },
       {
-        file: 'cluster/decide/rollout.ts',
+        file: 'cluster/components/rollout/rollout.ts',
         after: 'export function whyUnproven',
         find: 'if (placements.some(isHealthyWithWantedSpec)) return undefined;',
         put: 'if (placements.length > 0) return undefined;',
@@ -65,7 +65,7 @@ export const apiServerMutants: Mutant[] = [
       'P10',
       'a container whose health is unknown does not count as healthy',
       {
-        file: 'cluster/decide/placement.ts',
+        file: 'cluster/components/rollout/placement.ts',
         find: "if (health.state === 'unknown') return 'silent';",
         put: "if (health.state === 'unknown') return 'healthy';",
       },
@@ -74,7 +74,7 @@ export const apiServerMutants: Mutant[] = [
   ...caughtByTest(
     {
       project: 'unit',
-      file: 'cluster/decide/departing.test.ts',
+      file: 'cluster/nodes/departing.test.ts',
       name: 'no container is stopped',
     },
     [
@@ -82,7 +82,7 @@ export const apiServerMutants: Mutant[] = [
         'A-01',
         'a departing control plane stops only after it has left the endpoints and all declared API servers serve',
         {
-          file: 'cluster/decide/unexpected-components.ts',
+          file: 'cluster/components/rollout/unexpected-components.ts',
           after: 'function stopOnDepartingNodes',
           find: 'mayRemoveApiServer(facts, node)',
           put: 'true',
@@ -92,7 +92,11 @@ export const apiServerMutants: Mutant[] = [
   ),
   // Schedules caught this only once in millions of runs: both API servers must recover at the very moment they are stopped.
   ...caughtByTest(
-    { project: 'unit', file: 'cluster/decide/api-servers.test.ts', name: 'two are outdated and in a crash loop' },
+    {
+      project: 'unit',
+      file: 'cluster/components/rollout/api-servers.test.ts',
+      name: 'two are outdated and in a crash loop',
+    },
     [
       [
         'A-03',
@@ -105,7 +109,7 @@ export const apiServerMutants: Mutant[] = [
   ...caughtByTest(
     {
       project: 'unit',
-      file: 'cluster/decide/version-skew.test.ts',
+      file: 'cluster/upgrades/version-skew.test.ts',
       name: 'a stopped kubelet is not started with an old spec whose version is newer than the API servers',
     },
     [
@@ -121,7 +125,11 @@ export const apiServerMutants: Mutant[] = [
     ],
   ),
   ...caughtByTest(
-    { project: 'unit', file: 'cluster/decide/rollout.test.ts', name: 'rivers keeps pointing to the old API server' },
+    {
+      project: 'unit',
+      file: 'cluster/components/rollout/rollout.test.ts',
+      name: 'rivers keeps pointing to the old API server',
+    },
     [
       [
         'A-01',
@@ -133,7 +141,7 @@ export const apiServerMutants: Mutant[] = [
   ...caughtByTest(
     {
       project: 'unit',
-      file: 'cluster/decide/rollout.test.ts',
+      file: 'cluster/components/rollout/rollout.test.ts',
       name: 'its scheduler and controller manager keep running',
     },
     [
@@ -141,7 +149,7 @@ export const apiServerMutants: Mutant[] = [
         'A-04',
         'the last scheduler is not stopped before another is healthy',
         {
-          file: 'cluster/decide/unexpected-components.ts',
+          file: 'cluster/components/rollout/unexpected-components.ts',
           find: 'return hasSuccessor(facts, component);',
           put: 'return true;',
         },

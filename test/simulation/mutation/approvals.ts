@@ -1,7 +1,7 @@
 import { caughtByUpgradeSchedules, type Mutant } from './mutant.ts';
 
-const approvals = 'cluster/decide/approvals.ts';
-const store = 'activities/store/approvals.ts';
+const approvals = 'cluster/approvals/decide-approvals.ts';
+const store = 'activities/approvals/approval-store.ts';
 
 /** Mutants of the guards on actions that need a person's approval (D-17). */
 export const approvalMutants: Mutant[] = caughtByUpgradeSchedules([
@@ -23,7 +23,7 @@ export const approvalMutants: Mutant[] = caughtByUpgradeSchedules([
     'P11',
     'an answer applies only to the target that it was given for',
     {
-      file: 'cluster/approval.ts',
+      file: 'cluster/approvals/approval.ts',
       find: 'canonicalJson({ kind, target, from, to: change ?? to, revision })',
       put: "canonicalJson({ kind, target: target !== '', from, to: change ?? to, revision })",
     },
@@ -32,7 +32,7 @@ export const approvalMutants: Mutant[] = caughtByUpgradeSchedules([
     'P11',
     'an answer for another revision does not count',
     {
-      file: 'cluster/approval.ts',
+      file: 'cluster/approvals/approval.ts',
       find: 'canonicalJson({ kind, target, from, to: change ?? to, revision })',
       put: 'canonicalJson({ kind, target, from, to: change ?? to, revision: revision > 0 })',
     },
@@ -50,13 +50,13 @@ export const approvalMutants: Mutant[] = caughtByUpgradeSchedules([
   [
     'P11',
     'removing a former control plane that is still an etcd voter needs the approval for a control plane, not for a worker node',
-    { file: 'cluster/decide/risk.ts', find: '|| mayVote(observation, node)', put: '' },
+    { file: 'cluster/approvals/risk.ts', find: '|| mayVote(observation, node)', put: '' },
   ],
   [
     'P11',
     'a new member does not introduce another etcd version without approval',
     {
-      file: 'cluster/decide/risk.ts',
+      file: 'cluster/approvals/risk.ts',
       find: "if (step.kind === 'add-etcd-member' || step.kind === 'settle-etcd-member')",
       put: "if (step.kind === 'drain-node')",
     },

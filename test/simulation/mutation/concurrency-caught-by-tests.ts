@@ -3,7 +3,7 @@ import { deletionEdit, caughtByTest, type Mutant } from './mutant.ts';
 const fence = 'activities/fence.ts';
 const records = 'activities/store/records.ts';
 const transaction = 'activities/store/transaction.ts';
-const requestsTest = { project: 'unit', file: 'client/requests.test.ts' } as const;
+const requestsTest = { project: 'unit', file: 'client/reconcile/requests.test.ts' } as const;
 const fenceTest = { project: 'unit', file: 'activities/fence.test.ts' } as const;
 const freezeDetectorTest = { project: 'unit', file: 'activities/freeze-detector.test.ts' } as const;
 const storeTest = { project: 'integration', file: 'test/integration/store.test.ts' } as const;
@@ -23,7 +23,7 @@ export const concurrencyGuardMutants: Mutant[] = [
         'E-01',
         'a request does not terminate the running cluster workflow',
         {
-          file: 'client/requests.ts',
+          file: 'client/reconcile/requests.ts',
           find: "workflowIdConflictPolicy: 'USE_EXISTING'",
           put: "workflowIdConflictPolicy: 'TERMINATE_EXISTING'",
         },
@@ -31,7 +31,11 @@ export const concurrencyGuardMutants: Mutant[] = [
       [
         'E-01',
         'one cluster workflow per cluster',
-        { file: 'client/requests.ts', find: 'workflowId: clusterWorkflowId(cluster)', put: 'workflowId: randomUUID()' },
+        {
+          file: 'client/reconcile/requests.ts',
+          find: 'workflowId: clusterWorkflowId(cluster)',
+          put: 'workflowId: randomUUID()',
+        },
       ],
     ],
   ),
@@ -42,7 +46,7 @@ export const concurrencyGuardMutants: Mutant[] = [
         'E-01',
         'a new campaign does not terminate the running campaign',
         {
-          file: 'client/campaign.ts',
+          file: 'client/session/campaign.ts',
           find: "earlier === 'found' ? 'USE_EXISTING'",
           put: "earlier === 'found' ? 'TERMINATE_EXISTING'",
         },
@@ -59,7 +63,7 @@ export const concurrencyGuardMutants: Mutant[] = [
       [
         'E-07',
         'an operation starts no step on a paused cluster',
-        deletionEdit({ file: 'workflows/reconcile.workflow.ts', find: 'if (decision.paused) break;' }),
+        deletionEdit({ file: 'workflows/reconcile/reconcile.workflow.ts', find: 'if (decision.paused) break;' }),
       ],
     ],
   ),
@@ -68,7 +72,7 @@ export const concurrencyGuardMutants: Mutant[] = [
       'E-01',
       'one operation per cluster: the operation’s fixed workflow id acts as a lock',
       {
-        file: 'workflows/cluster.workflow.ts',
+        file: 'workflows/reconcile/cluster.workflow.ts',
         find: 'workflowId: operationWorkflowId(cluster)',
         put: 'workflowId: wf.uuid4()',
       },
@@ -168,7 +172,7 @@ export const concurrencyGuardMutants: Mutant[] = [
   ...caughtByTest(
     {
       project: 'unit',
-      file: 'activities/operation.test.ts',
+      file: 'activities/reconcile/operation.test.ts',
       name: 'every observation reads whether the cluster is paused',
     },
     [
@@ -176,7 +180,7 @@ export const concurrencyGuardMutants: Mutant[] = [
         'E-07',
         'every observation reads whether the cluster is paused',
         deletionEdit({
-          file: 'activities/operation.ts',
+          file: 'activities/reconcile/operation.ts',
           find: '...(paused && { paused: { by: paused.by, because: paused.because } }),',
         }),
       ],

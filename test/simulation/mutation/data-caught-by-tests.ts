@@ -1,9 +1,9 @@
 import { caughtByTest, type Mutant } from './mutant.ts';
 
-const retire = 'activities/steps/membership/retire.ts';
-const snapshot = 'cluster/etcd/snapshot.ts';
-const etcd = 'cluster/components/etcd.ts';
-const retireTests = { project: 'unit', file: 'activities/steps/membership/retire.test.ts' } as const;
+const retire = 'activities/etcd/membership/retire.ts';
+const snapshot = 'cluster/backups/snapshot.ts';
+const etcd = 'cluster/components/specs/etcd.ts';
+const retireTests = { project: 'unit', file: 'activities/etcd/membership/retire.test.ts' } as const;
 const snapshotTests = { project: 'unit', file: 'activities/etcd/snapshot.test.ts' } as const;
 const componentSpecTests = { project: 'unit', file: 'cluster/components/component-spec.test.ts' } as const;
 
@@ -12,7 +12,7 @@ export const dataMutantsCaughtByTests: Mutant[] = [
   ...caughtByTest(
     {
       project: 'unit',
-      file: 'cluster/destruction.test.ts',
+      file: 'cluster/nodes/destruction.test.ts',
       name: 'W-01: may the data of a current etcd member be discarded?',
     },
     [
@@ -35,19 +35,19 @@ export const dataMutantsCaughtByTests: Mutant[] = [
     ],
   ]),
   ...caughtByTest(
-    { project: 'unit', file: 'activities/steps/destruction.test.ts', name: 'the data of a destroyed cluster' },
+    { project: 'unit', file: 'activities/nodes/destruction.test.ts', name: 'the data of a destroyed cluster' },
     [
       [
         'W-02',
         'a destroyed cluster’s data is deleted only if a person asks for a purge',
-        { file: 'activities/steps/destruction.ts', find: "data === 'purge'", put: 'data !== undefined' },
+        { file: 'activities/nodes/destruction.ts', find: "data === 'purge'", put: 'data !== undefined' },
       ],
     ],
   ),
   ...caughtByTest(
     {
       project: 'unit',
-      file: 'activities/steps/etcd-restart.test.ts',
+      file: 'activities/etcd/steps/restart.test.ts',
       name: 'when its container was created for the bootstrap (W-06)',
     },
     [
@@ -55,7 +55,7 @@ export const dataMutantsCaughtByTests: Mutant[] = [
         'W-06',
         'a member’s spec is checked again right before the start, and must be the settled spec',
         {
-          file: 'activities/steps/etcd-restart.ts',
+          file: 'activities/etcd/steps/restart.ts',
           find: "isSettledSpec(readLabels(container.labels).spec ?? '')",
           put: "container.id !== ''",
         },
@@ -107,7 +107,7 @@ export const dataMutantsCaughtByTests: Mutant[] = [
       'W-08',
       'a directory goes to the trash only after its member is recorded as removed',
       {
-        file: 'activities/steps/membership/record.ts',
+        file: 'activities/etcd/membership/record.ts',
         find: "membership === undefined || membership.state === 'removed'",
         put: "membership?.directory !== ''",
       },
@@ -116,7 +116,7 @@ export const dataMutantsCaughtByTests: Mutant[] = [
   ...caughtByTest(
     {
       project: 'unit',
-      file: 'activities/steps/etcd-restore.test.ts',
+      file: 'activities/backups/restore-steps.test.ts',
       name: 'the previous directory is not touched (W-09)',
     },
     [
@@ -124,7 +124,7 @@ export const dataMutantsCaughtByTests: Mutant[] = [
         'W-09',
         'a snapshot is unpacked into a temporary directory, not the final one',
         {
-          file: 'cluster/components/etcd-restore.ts',
+          file: 'cluster/components/specs/etcd-restore.ts',
           find: 'unfinished: `${volume}/${directory}.unfinished`',
           put: 'unfinished: `${volume}/${directory}`',
         },

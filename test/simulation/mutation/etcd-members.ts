@@ -1,8 +1,8 @@
 import { deletionEdit, caughtBySchedules, type Mutant } from './mutant.ts';
 
-const steps = 'cluster/steps/membership-steps.ts';
+const steps = 'cluster/etcd/membership/membership-steps.ts';
 const directory = 'cluster/etcd/directory.ts';
-const etcdSteps = 'activities/steps/etcd-restart.ts';
+const etcdSteps = 'activities/etcd/steps/restart.ts';
 
 /** Mutants of the guards in the multi-step sequences that stop, start, add and remove etcd members. */
 export const etcdMembers: Mutant[] = caughtBySchedules([
@@ -10,7 +10,7 @@ export const etcdMembers: Mutant[] = caughtBySchedules([
     'I-03',
     'no voter is stopped while another is out of sync, checked in decide() and right before the stop',
     {
-      file: 'cluster/decide/etcd-maintenance.ts',
+      file: 'cluster/etcd/restarts.ts',
       find: "others.find(({ sync }) => sync !== 'synced')",
       put: "others.find(({ id }) => id === '')",
     },
@@ -20,17 +20,17 @@ export const etcdMembers: Mutant[] = caughtBySchedules([
     'I-03',
     'decide() stops one voter at a time',
     {
-      file: 'cluster/decide/etcd-maintenance.ts',
+      file: 'cluster/etcd/restarts.ts',
       find: "others.find(({ sync }) => sync !== 'synced')",
       put: "others.find(({ id }) => id === '')",
     },
-    { file: 'cluster/decide/etcd-maintenance.ts', find: 'if (unproven !== undefined) return unproven;', put: '' },
+    { file: 'cluster/etcd/restarts.ts', find: 'if (unproven !== undefined) return unproven;', put: '' },
   ],
   [
     'I-09',
     'removing a failed member takes priority over waiting for a learner',
     {
-      file: 'cluster/decide/membership.ts',
+      file: 'cluster/etcd/membership/decide-membership.ts',
       find: 'failed !== undefined && failed.steps.length > 0',
       put: 'false as boolean',
     },
@@ -68,7 +68,7 @@ export const etcdMembers: Mutant[] = caughtBySchedules([
     'W-06',
     'members run from their settled spec',
     {
-      file: 'cluster/decide/etcd-membership.ts',
+      file: 'cluster/etcd/membership/etcd-membership.ts',
       find: "if (membership.state === 'settled')",
       put: "if (membership.directory === '')",
     },
@@ -77,7 +77,7 @@ export const etcdMembers: Mutant[] = caughtBySchedules([
     'W-06',
     'an existing container is started only if its spec can’t bootstrap a new cluster',
     {
-      file: 'cluster/decide/etcd-start.ts',
+      file: 'cluster/etcd/start.ts',
       find: "conditionOf(one.container) === 'stopped' && isSettledSpec(one.container?.spec ?? '')",
       put: "conditionOf(one.container) === 'stopped'",
     },
@@ -86,9 +86,9 @@ export const etcdMembers: Mutant[] = caughtBySchedules([
   [
     'W-08',
     'a member is removed from etcd before its node is cleaned',
-    { file: 'cluster/decide/departing.ts', find: '?? whyEtcdBlocksRemoval(observation, name)', put: '' },
+    { file: 'cluster/nodes/departing.ts', find: '?? whyEtcdBlocksRemoval(observation, name)', put: '' },
     {
-      file: 'activities/steps/departure.ts',
+      file: 'activities/nodes/departure.ts',
       find: "if (record.state === 'never' || record.memberships[node] === undefined) return;",
       put: 'if (record !== undefined) return;',
     },
@@ -97,17 +97,17 @@ export const etcdMembers: Mutant[] = caughtBySchedules([
     'canary',
     'no learner gets an etcd spec that crashes',
     {
-      file: 'cluster/decide/membership-learner.ts',
+      file: 'cluster/etcd/membership/learner.ts',
       find: 'whyUnproven(input.members.filter((one) => one !== placement))',
       put: 'undefined as string | undefined',
     },
-    { file: 'cluster/decide/etcd-maintenance.ts', find: 'if (unproven !== undefined) return unproven;', put: '' },
+    { file: 'cluster/etcd/restarts.ts', find: 'if (unproven !== undefined) return unproven;', put: '' },
   ],
   [
     'P10',
     'a voter that can’t be observed does not count as in sync',
     {
-      file: 'cluster/decide/etcd-maintenance.ts',
+      file: 'cluster/etcd/restarts.ts',
       find: "others.find(({ sync }) => sync !== 'synced')",
       put: "others.find(({ sync }) => sync === 'unsynced')",
     },

@@ -3,10 +3,10 @@ import { caughtByTest, type Mutant } from './mutant.ts';
 const gateway = 'activities/etcd/gateway.ts';
 const observe = 'activities/etcd/observe.ts';
 const agreement = 'cluster/etcd/agreement.ts';
-const remove = 'activities/steps/membership/remove.ts';
+const remove = 'activities/etcd/membership/remove.ts';
 const etcdCallTests = { project: 'unit', file: 'test/unit/etcd-calls.test.ts' } as const;
-const membershipTests = { project: 'unit', file: 'cluster/decide/membership.test.ts' } as const;
-const removalTests = { project: 'unit', file: 'activities/steps/membership/remove.test.ts' } as const;
+const membershipTests = { project: 'unit', file: 'cluster/etcd/membership/decide-membership.test.ts' } as const;
+const removalTests = { project: 'unit', file: 'activities/etcd/membership/remove.test.ts' } as const;
 const ruleTests = { project: 'unit', file: 'cluster/etcd/rules.test.ts' } as const;
 const observeTests = { project: 'unit', file: 'activities/etcd/observe.test.ts' } as const;
 
@@ -56,18 +56,18 @@ export const membershipMutantsCaughtByTests: Mutant[] = [
       'I-13',
       'decide() does not remove a learner that somebody else added: a person must handle it',
       {
-        file: 'cluster/decide/membership-learner.ts',
+        file: 'cluster/etcd/membership/learner.ts',
         find: 'return blocked(node, {',
         put: "return planMemberRemoval(input, learner, { manner: 'learner', because: label }) ?? blocked(node, {",
       },
-      { file: 'cluster/etcd/removal.ts', find: 'isOurs(member, recorded), ', put: '' },
+      { file: 'cluster/etcd/membership/removal.ts', find: 'isOurs(member, recorded), ', put: '' },
     ],
   ]),
   ...caughtByTest({ ...membershipTests, name: 'a voter on an undeclared node is left for a person to handle (I-13)' }, [
     [
       'I-13',
       'decide() does not remove a voter that somebody else added: a person must handle it',
-      { file: 'cluster/decide/membership-surplus.ts', find: 'if (foreign)', put: "if (foreign?.id === '')" },
+      { file: 'cluster/etcd/membership/surplus.ts', find: 'if (foreign)', put: "if (foreign?.id === '')" },
     ],
   ]),
   ...caughtByTest({ ...observeTests, name: 'one member reports a different member list' }, [
@@ -137,7 +137,11 @@ export const membershipMutantsCaughtByTests: Mutant[] = [
     [
       'I-18',
       'etcd ends up only with 1, 3, 5 or 7 members',
-      { file: 'cluster/etcd/declared-size.ts', find: 'sizes.includes(controlPlanes)', put: 'controlPlanes > 0' },
+      {
+        file: 'cluster/etcd/membership/declared-size.ts',
+        find: 'sizes.includes(controlPlanes)',
+        put: 'controlPlanes > 0',
+      },
     ],
   ]),
   ...caughtByTest({ project: 'unit', file: 'cluster/declaration/bad-nodes.test.ts', name: '4 control planes' }, [
@@ -145,7 +149,7 @@ export const membershipMutantsCaughtByTests: Mutant[] = [
       'I-18',
       'an even number of control planes is not accepted',
       {
-        file: 'cluster/declaration/identity-rules.ts',
+        file: 'cluster/declaration/rules/identity-rules.ts',
         find: "judgeClusterSize(count).kind !== 'allowed'",
         put: 'count === 0',
       },

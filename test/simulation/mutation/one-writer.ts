@@ -1,7 +1,7 @@
 import { deletionEdit, caughtBySchedules, type Mutant } from './mutant.ts';
 
-const containers = 'activities/steps/containers.ts';
-const stopAndRemove = 'activities/steps/stop-and-remove.ts';
+const containers = 'activities/components/containers.ts';
+const stopAndRemove = 'activities/components/stop-and-remove.ts';
 
 /** Mutants of the guards against two writers and against concurrent actions. */
 export const oneWriter: Mutant[] = caughtBySchedules([
@@ -37,7 +37,7 @@ export const oneWriter: Mutant[] = caughtBySchedules([
     'E-05',
     'an interrupted member addition is resumed',
     {
-      file: 'activities/steps/membership/record.ts',
+      file: 'activities/etcd/membership/record.ts',
       find: "if (membership?.state === 'first-start') return membership;",
       put: '',
     },
@@ -46,7 +46,7 @@ export const oneWriter: Mutant[] = caughtBySchedules([
     'E-06',
     'only one part of the control plane is stopped at a time (A-03)',
     {
-      file: 'cluster/decide/decide.ts',
+      file: 'cluster/reconcile/decide.ts',
       find: 'withoutClashes(facts, compatible.steps)',
       put: 'compatible.steps',
     },

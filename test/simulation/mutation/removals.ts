@@ -1,6 +1,6 @@
 import { alwaysAllowEdit, deletionEdit, caughtBySmallStates, type Mutant } from './mutant.ts';
 
-const removalFile = 'cluster/etcd/removal.ts';
+const removalFile = 'cluster/etcd/membership/removal.ts';
 const membersFile = 'activities/etcd/members.ts';
 const inHealthyVoterGuard = { file: removalFile, after: 'export function mayRemoveHealthyVoter' };
 const inFailedVoterGuard = { file: removalFile, after: 'export function mayRemoveFailedVoter' };

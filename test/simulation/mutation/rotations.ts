@@ -1,10 +1,10 @@
 import { deletionEdit, caughtByRotations, type Mutant } from './mutant.ts';
 
 const trustFile = 'cluster/certificates/trust.ts';
-const rotationFile = 'cluster/decide/rotation.ts';
+const rotationFile = 'cluster/certificates/rotation.ts';
 const keyChangeFile = 'cluster/encryption/key-change.ts';
 const cipherRolloutFile = 'cluster/encryption/cipher-rollout.ts';
-const keyChangeLookFile = 'workflows/campaigns/key-change-check.ts';
+const keyChangeLookFile = 'workflows/encryption/key-change-check.ts';
 
 /** Mutants of the guards on rotating certificates and keys. */
 export const rotationMutants: Mutant[] = caughtByRotations([
@@ -97,7 +97,7 @@ export const rotationMutants: Mutant[] = caughtByRotations([
     'C-05',
     'an API server’s container label lists the same encryption keys as its files',
     {
-      file: 'activities/steps/containers.ts',
+      file: 'activities/components/containers.ts',
       find: 'manifest?.digest !== filesDigest(spec)',
       put: "manifest?.digest === ''",
     },
@@ -136,7 +136,7 @@ export const rotationMutants: Mutant[] = caughtByRotations([
     'C-07',
     'a certificate’s recorded metadata contains no private key (P12)',
     {
-      file: 'activities/render-files.ts',
+      file: 'activities/components/render-files.ts',
       find: 'pairs.map(({ issued: one }) => ({',
       put: 'pairs.map(({ issued: one, privateKey }) => ({ privateKey,',
     },

@@ -1,8 +1,8 @@
 import { caughtByUpgradeSchedules, type Mutant } from './mutant.ts';
 
-const apiServers = 'cluster/decide/api-servers.ts';
-const changes = 'cluster/declaration/changes.ts';
-const skew = 'cluster/decide/version-skew.ts';
+const apiServers = 'cluster/components/rollout/api-servers.ts';
+const changes = 'cluster/declaration/rules/changes.ts';
+const skew = 'cluster/upgrades/version-skew.ts';
 
 /**
  * Mutants of the version guards. The guards run in two places: in decide(), and when a declaration is accepted. If both places make the

@@ -1,12 +1,12 @@
 import type { EncryptionActivities, RotationActivities } from '../../../activities/contracts/campaigns.ts';
-import type { StepActivities } from '../../../activities/contracts/steps.ts';
+import type { StepActivities } from '../../../cluster/reconcile/step-activities.ts';
 import { keyChangeActivities } from '../../../activities/encryption/key-change.ts';
-import { rotationActivities } from '../../../activities/rotations.ts';
-import { nodeFileActivities } from '../../../activities/steps/node-files.ts';
-import type { Run } from '../calls.ts';
+import { rotationActivities } from '../../../activities/certificates/rotations.ts';
+import { nodeFileActivities } from '../../../activities/components/node-files.ts';
+import type { Run } from '../calls/calls.ts';
 import { observe } from '../model/observe.ts';
 import { hostOf } from '../model/world.ts';
-import { modelFence, modelNodeLookup } from '../deps.ts';
+import { modelFence, modelNodeLookup } from '../calls/deps.ts';
 import type { Simulation } from '../simulation.ts';
 import { modelDeclarations, modelStore } from './records.ts';
 import { modelEtcdKeys, modelKubernetesOfCampaigns } from './secrets.ts';

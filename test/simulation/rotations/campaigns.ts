@@ -1,8 +1,8 @@
 import { CkeError } from '../../../cluster/errors.ts';
 import type { Rotatable } from '../../../cluster/certificates/trust.ts';
-import { checkKeyChange } from '../../../workflows/campaigns/key-change-check.ts';
-import { lookAtRotation } from '../../../workflows/campaigns/rotation-check.ts';
-import type { Run } from '../calls.ts';
+import { checkKeyChange } from '../../../workflows/encryption/key-change-check.ts';
+import { lookAtRotation } from '../../../workflows/certificates/rotation-check.ts';
+import type { Run } from '../calls/calls.ts';
 import { logTrace } from '../model/world.ts';
 import type { Simulation } from '../simulation.ts';
 import { modelCampaignActivities, type CampaignActivities } from './activities.ts';
@@ -70,7 +70,7 @@ async function runCampaign(context: CampaignContext, campaignNumber: number): Pr
   }
 }
 
-/** Mirrors the loop of workflows/rotate-authority.workflow.ts. */
+/** Mirrors the loop of workflows/certificates/rotate-authority.workflow.ts. */
 async function rotate(context: CampaignContext, of: Rotatable, to: string): Promise<string> {
   const { simulation } = context;
   const activities = durableActivities(context);
@@ -86,7 +86,7 @@ async function rotate(context: CampaignContext, of: Rotatable, to: string): Prom
   }
 }
 
-/** Mirrors the loop of workflows/secrets-key.workflow.ts. */
+/** Mirrors the loop of workflows/encryption/secrets-key.workflow.ts. */
 async function changeKey(context: CampaignContext): Promise<string> {
   const { simulation, rotationState } = context;
   const activities = durableActivities(context);

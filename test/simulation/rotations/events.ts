@@ -1,19 +1,19 @@
-import { approvalFacts } from '../../../activities/approvals.ts';
+import { approvalFacts } from '../../../activities/approvals/approvals.ts';
 import { rotatables } from '../../../cluster/certificates/trust.ts';
 import { openRotations } from '../../../cluster/certificates/trust.ts';
 import { encryptionProviders } from '../../../cluster/encryption/cipher.ts';
 import { exclusionApprovalRequests } from '../../../cluster/encryption/exclusion.ts';
 import { CkeError } from '../../../cluster/errors.ts';
 import { keepsVoterQuorum } from '../acceptance.ts';
-import type { EditKind } from '../edits.ts';
-import { playEvent } from '../events.ts';
-import { injectFault } from '../faults.ts';
+import type { EditKind } from '../events/edits.ts';
+import { playEvent } from '../events/events.ts';
+import { injectFault } from '../events/faults.ts';
 import type { FleetShape } from '../model/fleet.ts';
 import { observe } from '../model/observe.ts';
 import { newestDeclaration, logTrace } from '../model/world.ts';
 import { pick } from '../schedules.ts';
 import { crash } from '../simulation.ts';
-import type { EventProfile } from '../event-profiles.ts';
+import type { EventProfile } from '../events/event-profiles.ts';
 import { modelCampaignActivities } from './activities.ts';
 import type { RotationScene } from './scene.ts';
 

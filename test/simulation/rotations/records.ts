@@ -1,8 +1,8 @@
-import type { AcceptedDeclarations } from '../../../activities/declarations.ts';
+import type { AcceptedDeclarations } from '../../../activities/reconcile/declarations.ts';
 import type { Store } from '../../../activities/store/store.ts';
 import type { ClusterTrust } from '../../../cluster/certificates/trust.ts';
 import { CkeError } from '../../../cluster/errors.ts';
-import type { Run } from '../calls.ts';
+import type { Run } from '../calls/calls.ts';
 import { newestDeclaration } from '../model/world.ts';
 import type { Simulation } from '../simulation.ts';
 import type { RotationState } from './rotation-state.ts';

@@ -1,4 +1,4 @@
-import type { ApprovalRecord } from '../../../activities/store/approvals.ts';
+import type { ApprovalRecord } from '../../../activities/approvals/approval-store.ts';
 import type { Authority } from '../../../cluster/certificates/certificate.ts';
 import { kmsPluginAuthority } from '../../../cluster/certificates/certificate.ts';
 import { rotatables, type Rotatable } from '../../../cluster/certificates/trust.ts';

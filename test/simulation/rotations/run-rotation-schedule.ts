@@ -1,12 +1,12 @@
 import { rotatables } from '../../../cluster/certificates/trust.ts';
 import { kmsServerCipher } from '../../../cluster/encryption/cipher.ts';
 import { apiServerCiphers } from '../../../cluster/encryption/key-change.ts';
-import { endFaults } from '../events.ts';
-import { lostMembers } from '../faults.ts';
+import { endFaults } from '../events/events.ts';
+import { lostMembers } from '../events/faults.ts';
 import type { SpecCache } from '../spec-cache.ts';
 import type { FleetShape } from '../model/fleet.ts';
 import { newestDeclaration, seededRandom, recordViolation, type World } from '../model/world.ts';
-import { whyNotConverged } from '../plan-properties.ts';
+import { whyNotConverged } from '../properties/plan-properties.ts';
 import type { ScheduleResult } from '../run-schedule.ts';
 import { pick } from '../schedules.ts';
 import { finishCall, settle, startOperation, tick } from '../simulation.ts';

@@ -1,9 +1,9 @@
-import { approvalFacts } from '../../../activities/approvals.ts';
-import { containerLabels } from '../../../activities/container-labels.ts';
-import { filesDigest, renderFiles } from '../../../activities/render-files.ts';
+import { approvalFacts } from '../../../activities/approvals/approvals.ts';
+import { containerLabels } from '../../../activities/components/container-labels.ts';
+import { filesDigest, renderFiles } from '../../../activities/components/render-files.ts';
 import { componentsOf } from '../../../cluster/components/component-spec.ts';
 import type { Declaration } from '../../../cluster/declaration/declaration.ts';
-import { wantedSpec } from '../../../cluster/decide/wanted-spec.ts';
+import { wantedSpec } from '../../../cluster/components/rollout/wanted-spec.ts';
 import type { SpecCache } from '../spec-cache.ts';
 import { convergedWorld } from '../model/create-world.ts';
 import { parseInstalledSet } from '../model/file-sets.ts';

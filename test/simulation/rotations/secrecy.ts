@@ -1,4 +1,4 @@
-import { notificationsOf } from '../../../cluster/notification.ts';
+import { notificationsOf } from '../../../cluster/notifications/notification.ts';
 import { recordViolation } from '../model/world.ts';
 import type { RotationScene } from './scene.ts';
 import { secretMark } from './vault.ts';

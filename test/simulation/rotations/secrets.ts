@@ -3,7 +3,7 @@ import type { EtcdClusters } from '../../../activities/etcd/clusters.ts';
 import type { Kubernetes } from '../../../activities/kubernetes/kubernetes.ts';
 import { isCipher, kmsServerCipher, splitCipher } from '../../../cluster/encryption/cipher.ts';
 import { CkeError } from '../../../cluster/errors.ts';
-import type { Run } from '../calls.ts';
+import type { Run } from '../calls/calls.ts';
 import { servingApiServers } from '../model/serving.ts';
 import { isReachable, type Host, type ModelContainer, type World } from '../model/world.ts';
 import { pick } from '../schedules.ts';

@@ -3,7 +3,7 @@ import { kmsPluginAuthority, type Authority } from '../../../cluster/certificate
 import { tokenSigner, type Rotatable } from '../../../cluster/certificates/trust.ts';
 import { splitCipher } from '../../../cluster/encryption/cipher.ts';
 import { CkeError } from '../../../cluster/errors.ts';
-import type { Run } from '../calls.ts';
+import type { Run } from '../calls/calls.ts';
 import type { Simulation } from '../simulation.ts';
 import type { RotationState } from './rotation-state.ts';
 

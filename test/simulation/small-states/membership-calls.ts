@@ -1,5 +1,5 @@
 import { createMembershipClient, type MembershipClient } from '../../../activities/etcd/members.ts';
-import type { FailureCause } from '../../../cluster/etcd/removal.ts';
+import type { FailureCause } from '../../../cluster/etcd/membership/removal.ts';
 import { CkeError } from '../../../cluster/errors.ts';
 import type { EtcdMember, Membership } from '../../../cluster/observation.ts';
 import { peerUrlOf, type EtcdState } from './etcd-states.ts';

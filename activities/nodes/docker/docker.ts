@@ -1,0 +1,118 @@
+import type { ContainerSpec } from '../../../cluster/components/spec.ts';
+import type { ContainerObservation } from '../../../cluster/observation.ts';
+import {
+  createContainer,
+  inspectContainer,
+  tailContainerLog,
+  listContainers,
+  removeContainer,
+  startContainer,
+  stopContainer,
+} from './container-calls.ts';
+import { followEvents } from './container-events.ts';
+import type { FollowEventsOptions } from './container-events.ts';
+import { containerRequest } from './container-request.ts';
+import { dockerFacts } from '../needs/docker-facts.ts';
+import type { DockerFacts } from '../needs/docker-facts.ts';
+import type { Engine } from './engine.ts';
+import { hasImage, listImages, pullImage, removeImage } from './image-calls.ts';
+import type { NodeImage, PullOptions } from './image-calls.ts';
+import { failFastAfterFailures } from '../fail-fast.ts';
+
+export type ContainerState = ContainerObservation['state'];
+
+/** An entry of Docker's container list. One request returns the entries for all of our containers on a node. */
+export interface ListedContainer {
+  id: string;
+  name: string;
+  image: string;
+  labels: Record<string, string>;
+  state: ContainerState;
+  /** Seconds since the container started, only as precise as Docker's status text (`Up 3 minutes`). 0 if it is not running. */
+  upSeconds: number;
+  exitCode?: number;
+  /** Seconds since the container exited, only as precise as Docker's status text. */
+  exitedSecondsAgo?: number;
+}
+
+/** The details of one container. */
+export interface InspectedContainer {
+  id: string;
+  name: string;
+  image: string;
+  labels: Record<string, string>;
+  state: ContainerState;
+  /** Start time in RFC 3339 format. Absent if the container was never started. */
+  startedAt?: string;
+  exitCode: number;
+  /** Restarts by Docker's restart policy since the container was created. */
+  restarts: number;
+  /** Docker's error message if the container could not be started. */
+  startFailure?: string;
+}
+
+export interface CreateContainer {
+  name: string;
+  spec: ContainerSpec;
+  labels: Record<string, string>;
+}
+
+/**
+ * A client for Docker on one node. Every method can throw these CkeErrors: NodeUnreachable, NodeAuthentication, NodeHostKeyChanged,
+ * DockerMissing, DockerDenied, DockerForwardingOff, DockerFailed. If there is nothing left to do, a method returns a result such as `gone`
+ * or `already-stopped` instead of throwing.
+ */
+export interface NodeDocker {
+  /** Lists all containers that have one of this program's container names, even if they are stopped or somebody else created them. */
+  list: () => Promise<ListedContainer[]>;
+  inspect: (idOrName: string) => Promise<InspectedContainer | undefined>;
+  /**
+   * Creates a container. If the name is taken, returns the existing container's id with the outcome `exists`. Can also throw ImageMissing.
+   */
+  create: (wanted: CreateContainer) => Promise<{ outcome: 'created' | 'exists'; id: string }>;
+  start: (id: string) => Promise<'started' | 'already-running' | 'gone'>;
+  /** Sends SIGTERM, then SIGKILL after `graceSeconds`. */
+  stop: (id: string, graceSeconds: number) => Promise<'stopped' | 'already-stopped' | 'gone'>;
+  /** Removes a stopped container. Throws DockerFailed if the container is running. */
+  remove: (id: string) => Promise<'removed' | 'being-removed' | 'gone'>;
+  /** The last lines of stdout and stderr; empty when the container is gone. */
+  logs: (id: string, lines: number) => Promise<string[]>;
+  hasImage: (image: string) => Promise<boolean>;
+  /** Pulls an image. Throws ImageMissing when the image is not available, RegistryRefused when the login is not accepted. */
+  pull: (image: string, options?: PullOptions) => Promise<void>;
+  images: () => Promise<NodeImage[]>;
+  /** Untags an image, and deletes the image if that was its last name. An image that a container still uses is kept. */
+  removeImage: (image: string) => Promise<'removed' | 'in-use' | 'gone'>;
+  /** Follows the events of our containers until the signal aborts. Throws CkeError if the stream breaks. */
+  events: (follow: FollowEventsOptions) => Promise<void>;
+  facts: () => Promise<DockerFacts>;
+}
+
+/** Creates the Docker client for one node. All requests go through `engine`. */
+export function createNodeDocker(engine: Engine): NodeDocker {
+  let lastList: ListedContainer[] = [];
+  /**
+   * Lists the containers, and reuses the label objects of the previous list. A container's labels take kilobytes and never change.
+   * The freshly parsed labels are then short-lived, which makes them cheap to garbage-collect.
+   */
+  const list = async () => {
+    const found = await listContainers(engine);
+    lastList = found.map((one) => ({ ...one, labels: lastList.find(({ id }) => id === one.id)?.labels ?? one.labels }));
+    return lastList;
+  };
+  return {
+    list: failFastAfterFailures(list),
+    inspect: (idOrName) => inspectContainer(engine, idOrName),
+    create: ({ name, spec, labels }) => createContainer(engine, name, containerRequest(spec, labels)),
+    start: (id) => startContainer(engine, id),
+    stop: (id, graceSeconds) => stopContainer(engine, id, graceSeconds),
+    remove: (id) => removeContainer(engine, id, 'stopped only'),
+    logs: (id, lines) => tailContainerLog(engine, id, lines),
+    hasImage: (image) => hasImage(engine, image),
+    pull: (image, options) => pullImage(engine, image, options),
+    images: () => listImages(engine),
+    removeImage: (image) => removeImage(engine, image),
+    events: (follow) => followEvents(engine, follow),
+    facts: () => dockerFacts(engine),
+  };
+}
