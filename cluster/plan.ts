@@ -1,7 +1,7 @@
 import type { PendingApproval } from './approvals/approval.ts';
 import type { Component } from './components/component.ts';
 import type { ErrorCode } from './errors.ts';
-import { describeResource, type ResourceKey } from './resources/user/resource-key.ts';
+import type { Phase } from './reconcile/step-base.ts';
 import type { Step } from './reconcile/step.ts';
 
 /** Why a needed change is not being made. A plan with blockers is never `converged`. */
@@ -56,29 +56,6 @@ export interface ExpiringCertificate {
   node: string;
   component: Component;
   because: string;
-}
-
-export type Phase =
-  | 'prepare'
-  | 'proxies'
-  | 'etcd-bootstrap'
-  | 'api-servers'
-  | 'components'
-  | 'certificates'
-  | 'etcd-maintenance'
-  | 'kubernetes-objects'
-  | 'node-attributes'
-  | 'departures'
-  | 'repairs'
-  | 'reboots'
-  | 'waiting'
-  | 'converged';
-
-export function resourceListText(keys: ResourceKey[]): string {
-  const [first = ''] = keys;
-  return keys.length === 1
-    ? describeResource(first)
-    : `${keys.length} resources, starting with ${describeResource(first)}`;
 }
 
 /** A step that failed, with the error's code and message. */

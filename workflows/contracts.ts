@@ -1,18 +1,19 @@
-import { defineQuery, defineSignal, defineUpdate } from '@temporalio/workflow';
 import { defineSearchAttributeKey } from '@temporalio/common';
+import { defineQuery, defineSignal, defineUpdate } from '@temporalio/workflow';
 import type { RotationInstructions } from '../activities/contracts/campaigns.ts';
 import type { WatchEvents } from '../activities/contracts/operations.ts';
-import type { CertificateScope } from '../cluster/certificates/view.ts';
+import type { PlannedChange } from '../cluster/apply/saved-plan.ts';
 import type { PendingApproval } from '../cluster/approvals/approval.ts';
 import type { Rotatable, RotationStage } from '../cluster/certificates/trust.ts';
-import type { EtcdDataPolicy, UncleanedNode } from '../cluster/nodes/destruction.ts';
+import type { CertificateScope } from '../cluster/certificates/view.ts';
 import type { Images } from '../cluster/declaration/images.ts';
 import type { KeyChangeStage } from '../cluster/encryption/key-change.ts';
-import type { Blocker, OperationReport, Phase, Wait } from '../cluster/plan.ts';
 import type { RebootStage } from '../cluster/maintenance/reboot.ts';
 import type { RepairStage } from '../cluster/maintenance/repair.ts';
+import type { EtcdDataPolicy, UncleanedNode } from '../cluster/nodes/destruction.ts';
+import type { Blocker, OperationReport, Wait } from '../cluster/plan.ts';
+import type { Phase } from '../cluster/reconcile/step-base.ts';
 import type { ResourceKey } from '../cluster/resources/user/resource-key.ts';
-import type { PlannedChange } from '../cluster/apply/saved-plan.ts';
 
 /** The queue names, ids and message names in this file must not change: workflow histories record them, and people type them. */
 export const taskQueue = 'cke';

@@ -1,4 +1,9 @@
-import type { Person } from '../vault/login.ts';
+/** The person for whom a login file was created. */
+export interface Person {
+  name: string;
+  /** The person's role; absent when the login has the worker's rights. */
+  role?: string;
+}
 
 /**
  * Returns the instructions for getting a new login file. Without `--role`, the command would make the person an administrator. Without

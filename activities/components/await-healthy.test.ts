@@ -2,7 +2,7 @@ import { MockActivityEnvironment } from '@temporalio/testing';
 import { DefaultLogger } from '@temporalio/worker';
 import { expect, test } from 'vitest';
 import type { Health } from '../../cluster/observation.ts';
-import type { InspectedContainer } from '../nodes/docker/docker.ts';
+import type { InspectedContainer } from '../nodes/docker/container-calls.ts';
 import { awaitHealthyActivity } from './await-healthy.ts';
 
 const mandate = { cluster: 'demo', revision: 1, epoch: 1, node: 'cp-1', component: 'kube-apiserver' } as const;

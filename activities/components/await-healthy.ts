@@ -5,10 +5,10 @@ import type { ComponentMandate } from '../../cluster/reconcile/mandates.ts';
 import type { NodeActivities } from '../../cluster/reconcile/step-activities.ts';
 import type { OwnCredentials } from '../access/own-credentials.ts';
 import type { Kubernetes } from '../kubernetes/kubernetes.ts';
-import type { InspectedContainer } from '../nodes/docker/docker.ts';
-import { probeComponent } from './probe.ts';
-import { pollDelayAfter } from './poll-delay.ts';
+import type { InspectedContainer } from '../nodes/docker/container-calls.ts';
 import type { NodeAccess, NodeLookup } from '../nodes/node-lookup.ts';
+import { pollDelayAfter } from './poll-delay.ts';
+import { probeComponent } from './probe.ts';
 import { crashLoopError, notRunningError, startupOf } from './startup.ts';
 
 /** A component without a health endpoint counts as healthy if its container is running after this many inspections. */

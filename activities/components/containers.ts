@@ -4,12 +4,12 @@ import { CkeError } from '../../cluster/errors.ts';
 import type { ComponentMandate } from '../../cluster/reconcile/mandates.ts';
 import type { NodeActivities } from '../../cluster/reconcile/step-activities.ts';
 import type { Fence } from '../fence.ts';
-import { containerLabels, readLabels } from './container-labels.ts';
-import { filesDigest } from './render-files.ts';
-import type { InspectedContainer } from '../nodes/docker/docker.ts';
-import { tryCniPrograms } from './cni-programs.ts';
-import { removeObsoleteImage, previousImage } from './old-images.ts';
+import type { InspectedContainer } from '../nodes/docker/container-calls.ts';
 import type { NodeAccess, NodeLookup } from '../nodes/node-lookup.ts';
+import { tryCniPrograms } from './cni-programs.ts';
+import { containerLabels, readLabels } from './container-labels.ts';
+import { removeObsoleteImage, previousImage } from './old-images.ts';
+import { filesDigest } from './render-files.ts';
 import { stopAndRemove } from './stop-and-remove.ts';
 
 interface ContainerDeps {

@@ -1,30 +1,30 @@
-import { cniConfiguration } from '../../cluster/components/specs/cni.ts';
-import { type Component, componentInfo } from '../../cluster/components/component.ts';
+import { lifetimesOf, whyRenew, type ReissueOrder } from '../../cluster/certificates/expiry.ts';
 import { componentsOf } from '../../cluster/components/component-spec.ts';
+import { componentInfo, type Component } from '../../cluster/components/component.ts';
+import { cniConfiguration } from '../../cluster/components/specs/cni.ts';
 import {
   criSocketOf,
   declaredCgroupDriver,
   withCgroupDriver,
   withResolvConf,
 } from '../../cluster/components/specs/kubelet-config.ts';
-import { lifetimesOf, whyRenew, type ReissueOrder } from '../../cluster/certificates/expiry.ts';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { optionsOf } from '../../cluster/declaration/pools.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import { cgroupDriverConflict, containerdConfigOf, runtimeOf } from '../../cluster/nodes/needs/cgroup-driver.ts';
 import { cgroupDriverOf } from '../../cluster/nodes/needs/containerd-config.ts';
 import type { CgroupDriver } from '../../cluster/nodes/needs/facts.ts';
-import type { ImageActivities } from '../contracts/operations.ts';
 import type { NodeActivities } from '../../cluster/reconcile/step-activities.ts';
+import type { ImageActivities } from '../contracts/operations.ts';
 import type { Fence } from '../fence.ts';
-import { readLabels } from './container-labels.ts';
-import type { ListedContainer } from '../nodes/docker/docker.ts';
+import type { ListedContainer } from '../nodes/docker/container-calls.ts';
 import type { Manifest } from '../nodes/files/file-set.ts';
-import { digestOf, filesDigest, renderFiles } from './render-files.ts';
+import type { NodeAccess, NodeLookup } from '../nodes/node-lookup.ts';
 import type { Store } from '../store/store.ts';
 import type { Vault } from '../vault/vault.ts';
 import { ensureCniPrograms, tryCniPrograms } from './cni-programs.ts';
-import type { NodeAccess, NodeLookup } from '../nodes/node-lookup.ts';
+import { readLabels } from './container-labels.ts';
+import { digestOf, filesDigest, renderFiles } from './render-files.ts';
 
 interface FileDeps {
   nodeLookup: NodeLookup;

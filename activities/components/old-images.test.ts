@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { ListedContainer } from '../nodes/docker/docker.ts';
+import type { ListedContainer } from '../nodes/docker/container-calls.ts';
 import { obsoleteImage, previousImage } from './old-images.ts';
 
 const [v1, v2, v3] = ['quay.io/coreos/etcd:v3.6.14', 'quay.io/coreos/etcd:v3.6.15', 'quay.io/coreos/etcd:v3.6.16'];

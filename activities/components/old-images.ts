@@ -1,8 +1,9 @@
 import { CkeError } from '../../cluster/errors.ts';
-import type { Fence } from '../fence.ts';
 import type { Mandate } from '../../cluster/reconcile/mandates.ts';
+import type { Fence } from '../fence.ts';
+import type { InspectedContainer, ListedContainer } from '../nodes/docker/container-calls.ts';
+import type { NodeDocker } from '../nodes/docker/docker.ts';
 import { readLabels } from './container-labels.ts';
-import type { InspectedContainer, ListedContainer, NodeDocker } from '../nodes/docker/docker.ts';
 
 type ReplacedContainer = Pick<InspectedContainer, 'image' | 'labels'>;
 

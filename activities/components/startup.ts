@@ -1,7 +1,8 @@
 import type { Component } from '../../cluster/components/component.ts';
 import { crashLoopRestarts } from '../../cluster/components/rollout/placement.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import type { InspectedContainer, NodeDocker } from '../nodes/docker/docker.ts';
+import type { InspectedContainer } from '../nodes/docker/container-calls.ts';
+import type { NodeDocker } from '../nodes/docker/docker.ts';
 
 /** State of a component that is not healthy yet. */
 export type Startup = 'starting' | 'keeps crashing' | 'not running';

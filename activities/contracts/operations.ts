@@ -1,15 +1,15 @@
+import type { PlannedChange, PlanPreview } from '../../cluster/apply/saved-plan.ts';
 import type { PendingApproval } from '../../cluster/approvals/approval.ts';
+import type { Backup, Drill } from '../../cluster/backups/backup.ts';
+import type { Survivor } from '../../cluster/backups/recovery.ts';
 import type { Authority } from '../../cluster/certificates/certificate.ts';
 import type { Rotatable } from '../../cluster/certificates/trust.ts';
 import type { CertificatesView, CertificateScope } from '../../cluster/certificates/view.ts';
-import type { ClusterView } from '../../cluster/view.ts';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
-import type { SetAside } from '../../cluster/reconcile/facts.ts';
-import type { Backup, Drill } from '../../cluster/backups/backup.ts';
-import type { Survivor } from '../../cluster/backups/recovery.ts';
 import type { Notification, Subscription } from '../../cluster/notifications/notification.ts';
 import type { OperationReport, Plan } from '../../cluster/plan.ts';
-import type { PlannedChange, PlanPreview } from '../../cluster/apply/saved-plan.ts';
+import type { SetAside } from '../../cluster/reconcile/step.ts';
+import type { ClusterView } from '../../cluster/view.ts';
 import type { AnswerInput } from '../approvals/approval-store.ts';
 
 /** The events for which the watch has woken the cluster's workflow. */

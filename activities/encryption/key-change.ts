@@ -1,4 +1,5 @@
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
+import { cipherRolloutState, type CipherRolloutState } from '../../cluster/encryption/cipher-rollout.ts';
 import { excludedNodes } from '../../cluster/encryption/exclusion.ts';
 import {
   encryptionAfterStage,
@@ -10,33 +11,15 @@ import {
   writingCipher,
   type EncryptionRecord,
 } from '../../cluster/encryption/key-change.ts';
-import { cipherRolloutState, type CipherRolloutState } from '../../cluster/encryption/cipher-rollout.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import type { Observation } from '../../cluster/observation.ts';
 import { approvalFacts } from '../approvals/approvals.ts';
 import type { EncryptionActivities, KeyChangeCheckResult } from '../contracts/campaigns.ts';
-import type { OwnCredentials } from '../access/own-credentials.ts';
-import type { AcceptedDeclarations } from '../reconcile/declarations.ts';
-import type { EtcdClusters } from '../etcd/clusters.ts';
-import type { Kubernetes } from '../kubernetes/kubernetes.ts';
-import type { ClusterObserver } from '../reconcile/observe/deps.ts';
-import type { Store } from '../store/store.ts';
-import type { Vault } from '../vault/vault.ts';
 import { ensureEncryptionRecord } from './first-record.ts';
-import { ensureNextCipher } from './next-cipher.ts';
 import { whyKmsVersionNotInUse } from './kms-version-in-use.ts';
+import { ensureNextCipher } from './next-cipher.ts';
 import { rewriteSecrets } from './rewrite-secrets.ts';
-
-export interface KeyChangeDeps {
-  store: Store;
-  declarations: AcceptedDeclarations;
-  look: ClusterObserver;
-  now: () => Date;
-  vault: Vault;
-  etcd: EtcdClusters;
-  kubernetes: Kubernetes;
-  credentials: OwnCredentials;
-}
+import type { KeyChangeDeps } from './rewrite-secrets.ts';
 
 /**
  * Creates the activities that rotate the key for Secrets, stage by stage. A stage begins only when the previous stage is complete on every

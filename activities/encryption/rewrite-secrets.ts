@@ -1,10 +1,27 @@
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { hasStaleWrappedKey, isWrittenWith, type Cipher } from '../../cluster/encryption/cipher.ts';
+import type { OwnCredentials } from '../access/own-credentials.ts';
 import type { RewriteInput } from '../contracts/campaigns.ts';
-import { serversOf } from '../kubernetes/servers-of.ts';
+import type { EtcdClusters } from '../etcd/clusters.ts';
 import { etcdAccessOf } from '../etcd/steps/access.ts';
+import type { Kubernetes } from '../kubernetes/kubernetes.ts';
+import { serversOf } from '../kubernetes/servers-of.ts';
+import type { AcceptedDeclarations } from '../reconcile/declarations.ts';
+import type { ClusterObserver } from '../reconcile/observe/deps.ts';
+import type { Store } from '../store/store.ts';
+import type { Vault } from '../vault/vault.ts';
 import { rotateTransitKeyAgain } from './rotate-transit-key.ts';
-import type { KeyChangeDeps } from './key-change.ts';
+
+export interface KeyChangeDeps {
+  store: Store;
+  declarations: AcceptedDeclarations;
+  look: ClusterObserver;
+  now: () => Date;
+  vault: Vault;
+  etcd: EtcdClusters;
+  kubernetes: Kubernetes;
+  credentials: OwnCredentials;
+}
 
 /** Prefix of Secrets in etcd; `<namespace>/<name>` follows. */
 const secretsKeyPrefix = '/registry/secrets/';

@@ -3,7 +3,7 @@ import type { TrustedRestMapping } from '../../cluster/declaration/maintenance.t
 import type { KubernetesObject } from '../../cluster/resources/kubernetes-object.ts';
 import { readAnswer } from '../answer.ts';
 import { isMissing } from './failure.ts';
-import type { ApiServer } from './servers.ts';
+import type { SendRequest } from './request.ts';
 
 /** The resource name and scope of a kind, which determine its API path. */
 export interface ResourceMapping {
@@ -18,7 +18,7 @@ const listSchema = z.object({
 /** Looks up a kind through API discovery. Results are cached per API version, and are fetched again if the kind is not in the cache. */
 export type Discovery = (apiVersion: string, kind: string) => Promise<ResourceMapping | undefined>;
 
-export function discoveryOf(send: ApiServer['send']): Discovery {
+export function discoveryOf(send: SendRequest): Discovery {
   const cache = new Map<string, Map<string, ResourceMapping>>();
   return async (apiVersion, kind) => {
     const found = cache.get(apiVersion)?.get(kind);
@@ -78,7 +78,7 @@ export async function resolveObjectPath(
   };
 }
 
-async function kindsOf(send: ApiServer['send'], apiVersion: string): Promise<Map<string, ResourceMapping>> {
+async function kindsOf(send: SendRequest, apiVersion: string): Promise<Map<string, ResourceMapping>> {
   try {
     const { resources } = readAnswer(listSchema, await send({ method: 'GET', path: versionPath(apiVersion) }));
     return new Map(

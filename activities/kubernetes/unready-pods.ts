@@ -1,7 +1,8 @@
 import type { V1ContainerStatus } from '@kubernetes/client-node';
 import { shorten } from '../../cluster/components/drift-text.ts';
-import type { PodNetwork } from '../../cluster/declaration/pod-network.ts';
+import type { PodNetwork } from '../../cluster/declaration/schema/schema.ts';
 import type { KubernetesNode } from '../../cluster/observation.ts';
+import { dnsNames, flannelAnnotation, flannelName } from '../../cluster/resources/built-in/labels.ts';
 import {
   daemonSetCounts,
   lacksPodNetwork,
@@ -10,9 +11,8 @@ import {
   type NetworkHealth,
   type UnreadyPod,
 } from '../../cluster/resources/built-in/pod-health.ts';
-import { dnsNames, flannelAnnotation, flannelName } from '../../cluster/resources/built-in/labels.ts';
-import { listCore, readCore, type AsJson, type Event, type Pod } from './core.ts';
 import { deletePod, podKey } from '../maintenance/drain.ts';
+import { listCore, readCore, type AsJson, type Event, type Pod } from './core.ts';
 import { readLiveObject } from './objects.ts';
 import type { ApiServer } from './servers.ts';
 

@@ -1,11 +1,11 @@
-import { type Etcd3, EtcdPermissionDeniedError } from 'etcd3';
+import { EtcdPermissionDeniedError, type Etcd3 } from 'etcd3';
 import { CkeError } from '../../cluster/errors.ts';
+import { newLoginText } from '../access/new-login-text.ts';
+import type { Person } from '../access/new-login-text.ts';
 import { openEtcdClient } from '../etcd/client.ts';
 import type { EtcdCredentials } from '../etcd/client.ts';
 import { classifyEtcdError } from '../etcd/failure.ts';
 import type { ManagementEtcdSettings } from '../manager/settings.ts';
-import { newLoginText } from '../access/new-login-text.ts';
-import type { Person } from '../vault/login.ts';
 
 export interface StoreOptions {
   /** Client URLs of the management etcd, e.g. `https://10.0.0.2:2379`. */

@@ -1,6 +1,7 @@
 import { z } from 'zod';
-import { type Complaint, CkeError } from '../../cluster/errors.ts';
+import { CkeError, type Complaint } from '../../cluster/errors.ts';
 import { newLoginText } from '../access/new-login-text.ts';
+import type { Person } from '../access/new-login-text.ts';
 import type { VaultClient } from './client.ts';
 import type { AppRoleCredentials } from './credentials.ts';
 import { certificateLoginMount, identityName } from './paths.ts';
@@ -31,13 +32,6 @@ interface Session {
 
 /** A wildcard cluster name for logins by client certificate. Vault then uses the first role that matches the certificate. */
 export const anyCluster = '';
-
-/** The person for whom a login file was created. */
-export interface Person {
-  name: string;
-  /** The person's role; absent when the login has the worker's rights. */
-  role?: string;
-}
 
 export interface VaultLoginOptions {
   client: VaultClient;

@@ -1,19 +1,31 @@
-import type { Cipher } from '../../cluster/encryption/cipher.ts';
 import type { Authority } from '../../cluster/certificates/certificate.ts';
 import type { Rotatable } from '../../cluster/certificates/trust.ts';
+import type { Cipher } from '../../cluster/encryption/cipher.ts';
+import type { Person } from '../access/new-login-text.ts';
+import { refuseToSaveCredentials, renewSecretId, skipSecretIdRenewal } from '../access/vault/secret-id.ts';
+import type { RenewSecretIdRequest } from '../access/vault/secret-id.ts';
+import { readSshKeys, type SshKeys } from '../access/vault/ssh-keys.ts';
 import { listIssuers, readAuthorityBundle } from '../certificates/vault/authority.ts';
+import { createIssueCertificate } from '../certificates/vault/issue.ts';
+import type { IssuedPair, IssueRequest } from '../certificates/vault/issue.ts';
+import { currentIssuer, prepareIssuer, retireIssuer } from '../certificates/vault/rotation.ts';
+import { createSign, type SignRequest } from '../certificates/vault/sign.ts';
+import { tidyAuthority } from '../certificates/vault/tidy.ts';
+import { ensureEncryptionKey, readEncryptionConfiguration, readInitialCiphers } from '../encryption/encryption-keys.ts';
+import { ensureLoginTrust, loginDrift } from '../encryption/kms-login.ts';
+import { disableVersionsBefore, ensureVersionAfter, readTransitKey, type TransitKey } from '../encryption/transit.ts';
+import type { PayloadKeys } from '../manager/payloads/key-file.ts';
+import { readPayloadKeys } from '../manager/payloads/vault-keys.ts';
+import {
+  readResourceSecret,
+  removeResourceSecret,
+  writeResourceSecret,
+  type SecretRef,
+} from '../resources/resource-secrets.ts';
 import { createVaultClient } from './client.ts';
 import type { VaultClientOptions } from './client.ts';
 import type { AppRoleCredentials } from './credentials.ts';
-import { createIssueCertificate } from '../certificates/vault/issue.ts';
-import type { IssuedPair, IssueRequest } from '../certificates/vault/issue.ts';
-import { ensureEncryptionKey, readEncryptionConfiguration, readInitialCiphers } from '../encryption/encryption-keys.ts';
-import { ensureLoginTrust, loginDrift } from '../encryption/kms-login.ts';
-import { createLogin, type Person } from './login.ts';
-import type { PayloadKeys } from '../manager/payloads/key-file.ts';
-import { readPayloadKeys } from '../manager/payloads/vault-keys.ts';
-import { createSign, type SignRequest } from '../certificates/vault/sign.ts';
-import { currentIssuer, prepareIssuer, retireIssuer } from '../certificates/vault/rotation.ts';
+import { createLogin } from './login.ts';
 import {
   requireSecret,
   readBucketSecret,
@@ -24,18 +36,7 @@ import {
   sshSecret,
   type BucketCredentials,
 } from './secrets.ts';
-import {
-  readResourceSecret,
-  removeResourceSecret,
-  writeResourceSecret,
-  type SecretRef,
-} from '../resources/resource-secrets.ts';
-import { refuseToSaveCredentials, renewSecretId, skipSecretIdRenewal } from '../access/vault/secret-id.ts';
-import type { RenewSecretIdRequest } from '../access/vault/secret-id.ts';
 import { singleFlightByCluster } from './single-flight.ts';
-import { readSshKeys, type SshKeys } from '../access/vault/ssh-keys.ts';
-import { tidyAuthority } from '../certificates/vault/tidy.ts';
-import { disableVersionsBefore, ensureVersionAfter, readTransitKey, type TransitKey } from '../encryption/transit.ts';
 
 export interface VaultOptions extends VaultClientOptions {
   /** The person who logs in; absent for the Temporal worker. */

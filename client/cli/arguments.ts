@@ -52,3 +52,6 @@ function requireValidArgument(text: string, isValid: boolean, want: string): str
   if (isValid) return text;
   throw new InvalidArgumentError(want);
 }
+
+/** Splits a list of addresses that are separated by commas or whitespace. */
+export const addressesIn = (text: string): string[] => text.split(/[\s,]+/u).filter((one) => one !== '');

@@ -3,14 +3,14 @@ import { problemText } from '../../cluster/declaration/problems/problem-text.ts'
 import { CkeError } from '../../cluster/errors.ts';
 import { describeFileError } from '../../cluster/file-errors.ts';
 import { shellWord } from '../../cluster/nodes/needs/unmet-requirement.ts';
-import { type FileOptions, givenFile } from '../cli/given-file.ts';
-import { fileRefusedError } from './validated-file.ts';
-import { hostKeysQuestion, hostKeysText } from '../nodes/host-keys-in-file.ts';
-import { newDeclaration, type NewCluster } from './new-declaration.ts';
-import type { YesOptions } from '../cli/options.ts';
-import { addressesIn } from './usage.ts';
+import { addressesIn } from '../cli/arguments.ts';
+import { givenFile, type FileOptions } from '../cli/given-file.ts';
 import { isYes } from '../cli/is-yes.ts';
+import type { YesOptions } from '../cli/options.ts';
+import { hostKeysQuestion, hostKeysText } from '../nodes/host-keys-in-file.ts';
 import { askPerson, stderr, stdout } from '../terminal/terminal.ts';
+import { newDeclaration, type NewCluster } from './new-declaration.ts';
+import { fileRefusedError } from './validated-file.ts';
 
 type NewOptions = FileOptions &
   YesOptions & {

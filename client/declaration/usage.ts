@@ -1,8 +1,9 @@
 import { Command, InvalidArgumentError } from 'commander';
 import { shellWord } from '../../cluster/nodes/needs/unmet-requirement.ts';
+import { lazyAction } from '../cli/action.ts';
+import { addressesIn } from '../cli/arguments.ts';
 import { withFileOption } from '../cli/given-file.ts';
 import { withExamples, withYes } from '../cli/options.ts';
-import { lazyAction } from '../cli/action.ts';
 
 export function newCommand(): Command {
   const command = new Command('new')
@@ -25,9 +26,6 @@ The command also shows the SSH host keys of the servers, and writes the keys int
     'cke-client new prod.yaml --name prod --control-planes 10.0.0.11 10.0.0.12 10.0.0.13 --workers 10.0.0.21 --ssh-user cke',
   ]);
 }
-
-/** Splits a list of addresses that are separated by commas or whitespace. */
-export const addressesIn = (text: string): string[] => text.split(/[\s,]+/u).filter((one) => one !== '');
 
 /** Collects addresses and refuses a file name. A list flag consumes all words up to the next flag, so it can swallow the file argument. */
 function addAddresses(text: string, before: string[] = []): string[] {

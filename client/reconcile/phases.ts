@@ -1,6 +1,7 @@
-import type { Blocker, Phase } from '../../cluster/plan.ts';
-import type { Retry } from '../session/retries.ts';
+import type { Blocker } from '../../cluster/plan.ts';
+import type { Phase } from '../../cluster/reconcile/step-base.ts';
 import type { OperationProgress } from '../../workflows/contracts.ts';
+import type { Retry } from '../session/retries.ts';
 
 /** The result of one poll of an operation's progress. */
 export type ProgressSample =

@@ -2,11 +2,12 @@ import { expect, test } from 'vitest';
 import { commands } from '../../cluster/nodes/needs/unmet-requirement.ts';
 import type { OperationReport } from '../../cluster/plan.ts';
 import { converged } from '../../cluster/reconcile/testing/fleet.ts';
-import { type ClusterView, type ComponentView, type NodeView, viewCluster } from '../../cluster/view.ts';
 import { supportOf } from '../../cluster/upgrades/support.ts';
-import { type ClusterSituation, statusExitCode } from './status.ts';
+import { viewCluster, type ClusterView, type ComponentView, type NodeView } from '../../cluster/view.ts';
 import { plain } from '../terminal/paint.ts';
 import { statusText } from './status-text.ts';
+import type { ClusterSituation } from './status-text.ts';
+import { statusExitCode } from './status.ts';
 
 const now = Date.parse('2026-01-01T00:10:00Z');
 const context = { paint: plain, now };

@@ -1,20 +1,54 @@
-import type { DnsHealth, NetworkHealth } from '../../cluster/resources/built-in/pod-health.ts';
 import type { Pause } from '../../activities/store/pause.ts';
-import type { RepairView } from '../../cluster/maintenance/repair.ts';
-import type { ClusterView, ComponentView, EtcdView, NodeView } from '../../cluster/view.ts';
-import { deprecatedRuntimesTitle, oldRuntimeTexts } from '../../cluster/nodes/needs/old-runtimes.ts';
-import { areAllReady, isDnsHealthy, isHealthyAndUpToDate, waitsForPerson } from '../../cluster/health.ts';
 import { describeBackup } from '../../cluster/backups/backup.ts';
-import type { ClusterSituation } from './status.ts';
+import type { BackupRecord } from '../../cluster/backups/backup.ts';
+import type { Rotatable, Rotation } from '../../cluster/certificates/trust.ts';
+import { areAllReady, isDnsHealthy, isHealthyAndUpToDate, waitsForPerson } from '../../cluster/health.ts';
+import type { InventoryRun } from '../../cluster/inventory/inventory-run.ts';
+import type { RepairView } from '../../cluster/maintenance/repair.ts';
 import type { Destruction } from '../../cluster/nodes/destruction.ts';
+import { deprecatedRuntimesTitle, oldRuntimeTexts } from '../../cluster/nodes/needs/old-runtimes.ts';
+import type { DnsHealth, NetworkHealth } from '../../cluster/resources/built-in/pod-health.ts';
+import type { Support } from '../../cluster/upgrades/support.ts';
+import type { ClusterView, ComponentView, EtcdView, NodeView } from '../../cluster/view.ts';
+import type { ClusterStatus, OperationProgress, RotationProgress } from '../../workflows/contracts.ts';
 import { pendingText } from '../approvals/answers.ts';
-import type { Queue } from '../maintenance/machine-queue.ts';
+import { rotationLine } from '../certificates/rotation-text.ts';
 import { encryptionLine } from '../encryption/encryption-text.ts';
+import type { Queue } from '../maintenance/machine-queue.ts';
+import { retryText, type Retry } from '../session/retries.ts';
 import { ago, count, duration, table } from '../terminal/output.ts';
 import type { Paint } from '../terminal/paint.ts';
-import { retryText } from '../session/retries.ts';
-import { rotationLine } from '../certificates/rotation-text.ts';
 import { blockerText, failedText, headline, section, supportText, waitText } from './report.ts';
+
+/**
+ * The output of `status`. It combines stored records, workflow state and an observation of the nodes. If one of these sources does not
+ * answer, the others are still shown.
+ */
+export interface ClusterSituation {
+  cluster: string;
+  at: string;
+  revision?: number;
+  paused?: Pause;
+  /** Set when the cluster is being destroyed or has been destroyed. */
+  destruction?: Destruction;
+  /** Status of the cluster's entity workflow; absent if the cluster has never been reconciled. */
+  status?: ClusterStatus;
+  progress?: OperationProgress;
+  /** Failed steps of the running operation that are being retried. */
+  retries: Retry[];
+  view?: ClusterView;
+  /** Upstream support status of the running Kubernetes version; absent when no API server is observed. */
+  support?: Support;
+  /** CA rotations in progress. `progress` shows what a rotation's workflow is waiting for. */
+  rotations: { of: Rotatable; rotation: Rotation; progress?: RotationProgress }[];
+  /** Snapshots of etcd. */
+  backups?: BackupRecord;
+  /** Result of the last inventory run; absent for a cluster without an inventory. */
+  inventory?: InventoryRun;
+  /** Sources that did not answer, and why. */
+  unknown: string[];
+  webUi?: string;
+}
 
 interface RenderContext {
   paint: Paint;

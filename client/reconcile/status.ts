@@ -1,60 +1,26 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Pause } from '../../activities/store/pause.ts';
-import { openRotations, type Rotatable, type Rotation } from '../../cluster/certificates/trust.ts';
-import type { Destruction } from '../../cluster/nodes/destruction.ts';
-import type { BackupRecord } from '../../cluster/backups/backup.ts';
-import { needsNoAction, type InventoryRun } from '../../cluster/inventory/inventory-run.ts';
-import { runningVersion, type Support, supportOf } from '../../cluster/upgrades/support.ts';
-import type { ClusterView } from '../../cluster/view.ts';
+import { openRotations } from '../../cluster/certificates/trust.ts';
 import { isClusterHealthy, waitsForPerson } from '../../cluster/health.ts';
-import type { ClusterStatus, OperationProgress, RotationProgress } from '../../workflows/contracts.ts';
-import { chosenClusterEvenIfDestroyed } from '../session/cluster-name.ts';
+import { needsNoAction } from '../../cluster/inventory/inventory-run.ts';
+import { runningVersion, supportOf } from '../../cluster/upgrades/support.ts';
 import { exitCodes, type ExitCode } from '../cli/exit-codes.ts';
 import { complaintOf } from '../cli/failure.ts';
-import type { ClusterOptions, OutputOptions } from '../cli/options.ts';
-import { print, formatData } from '../terminal/output.ts';
 import { abortOnCtrlC } from '../cli/interrupt.ts';
-import { paintFor } from '../terminal/paint.ts';
-import { describeOperation, type Retry } from '../session/retries.ts';
+import type { ClusterOptions, OutputOptions } from '../cli/options.ts';
 import { askView } from '../session/ask-worker.ts';
-import { askProgress, askRotationProgress, askStatus } from './requests.ts';
+import { chosenClusterEvenIfDestroyed } from '../session/cluster-name.ts';
+import { describeOperation } from '../session/retries.ts';
 import type { Session } from '../session/session.ts';
-import { statusText } from './status-text.ts';
+import { print, formatData } from '../terminal/output.ts';
+import { paintFor } from '../terminal/paint.ts';
 import { stdout } from '../terminal/terminal.ts';
+import { askProgress, askRotationProgress, askStatus } from './requests.ts';
+import { statusText } from './status-text.ts';
+import type { ClusterSituation } from './status-text.ts';
 
 type StatusOptions = ClusterOptions & OutputOptions & { watch?: true };
 
 const refreshMilliseconds = 2000;
-
-/**
- * The output of `status`. It combines stored records, workflow state and an observation of the nodes. If one of these sources does not
- * answer, the others are still shown.
- */
-export interface ClusterSituation {
-  cluster: string;
-  at: string;
-  revision?: number;
-  paused?: Pause;
-  /** Set when the cluster is being destroyed or has been destroyed. */
-  destruction?: Destruction;
-  /** Status of the cluster's entity workflow; absent if the cluster has never been reconciled. */
-  status?: ClusterStatus;
-  progress?: OperationProgress;
-  /** Failed steps of the running operation that are being retried. */
-  retries: Retry[];
-  view?: ClusterView;
-  /** Upstream support status of the running Kubernetes version; absent when no API server is observed. */
-  support?: Support;
-  /** CA rotations in progress. `progress` shows what a rotation's workflow is waiting for. */
-  rotations: { of: Rotatable; rotation: Rotation; progress?: RotationProgress }[];
-  /** Snapshots of etcd. */
-  backups?: BackupRecord;
-  /** Result of the last inventory run; absent for a cluster without an inventory. */
-  inventory?: InventoryRun;
-  /** Sources that did not answer, and why. */
-  unknown: string[];
-  webUi?: string;
-}
 
 /**
  * `cke-client status`: shows the state of the cluster and of each node. Exits with 0 if the cluster is converged and healthy, else with 3.

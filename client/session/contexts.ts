@@ -13,14 +13,14 @@ import {
 } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { env } from 'node:process';
-import { loadSettings, type Settings, settingsPath } from '../../activities/manager/settings.ts';
-import { personOf } from '../../activities/store/people.ts';
 import { newLoginText } from '../../activities/access/new-login-text.ts';
+import type { Person } from '../../activities/access/new-login-text.ts';
+import { loadSettings, settingsPath, type Settings } from '../../activities/manager/settings.ts';
 import { userFolder } from '../../activities/manager/user-folder.ts';
+import { personOf } from '../../activities/store/people.ts';
 import { closestName } from '../../cluster/declaration/problems/suggestion.ts';
-import { type Complaint, CkeError } from '../../cluster/errors.ts';
+import { CkeError, type Complaint } from '../../cluster/errors.ts';
 import { placeholderPerson, type LoginFile } from '../access/login-file.ts';
-import type { Person } from '../../activities/vault/login.ts';
 import type { ConnectionOptions } from '../cli/options.ts';
 
 /** A saved login to a manager (the installation that runs Temporal, Vault and the management etcd). */

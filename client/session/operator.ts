@@ -1,9 +1,9 @@
 import { hostname, userInfo } from 'node:os';
 import { env } from 'node:process';
-import type { Session } from './session.ts';
+import type { Person } from '../../activities/access/new-login-text.ts';
 
 /** Returns the user's name for the history: the name from `cke-client login`, else $CKE_OPERATOR, else user@host. */
-export function operatorName({ person }: Pick<Session, 'person'>): string {
+export function operatorName({ person }: { person?: Person | undefined }): string {
   if (person !== undefined) return person.name;
   const given = env['CKE_OPERATOR'];
   return given === undefined || given === '' ? `${userName()}@${hostname()}` : given;

@@ -1,14 +1,14 @@
 import type { Client } from '@temporalio/client';
+import type { Person } from '../../activities/access/new-login-text.ts';
 import { etcdCredentials } from '../../activities/manager/pem-files.ts';
 import type { Settings } from '../../activities/manager/settings.ts';
 import { createStore, type Store } from '../../activities/store/store.ts';
 import { vaultClientOptionsOf } from '../../activities/vault/client.ts';
 import { readAppRoleCredentials, writeAppRoleCredentials } from '../../activities/vault/credentials.ts';
-import type { Person } from '../../activities/vault/login.ts';
 import { createVault, type Vault, type VaultOptions } from '../../activities/vault/vault.ts';
+import type { ConnectionOptions } from '../cli/options.ts';
 import { clientSettings, loggedInPerson } from './contexts.ts';
 import { operatorName } from './operator.ts';
-import type { ConnectionOptions } from '../cli/options.ts';
 import { storeWithRequester } from './store-with-requester.ts';
 import { connectTemporal } from './temporal.ts';
 import { openTunnel } from './tunnel.ts';

@@ -1,6 +1,6 @@
 import type { Client } from '@temporalio/client';
+import type { Person } from '../../activities/access/new-login-text.ts';
 import type { Store } from '../../activities/store/store.ts';
-import type { Person } from '../../activities/vault/login.ts';
 import type { WriteForPersonInput } from '../../workflows/contracts.ts';
 import { askToWrite } from './ask-worker.ts';
 import { operatorName } from './operator.ts';

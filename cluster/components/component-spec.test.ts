@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import type { Declaration } from '../declaration/declaration.ts';
 import { accepted, document, nodes, options, withKms } from '../declaration/testing/minimal.ts';
-import { components, componentInfo, type Component } from './component.ts';
 import { componentSpec, componentsOf } from './component-spec.ts';
-import type { EtcdMembershipSpec } from './specs/etcd.ts';
+import { components, componentInfo, type Component } from './component.ts';
+import type { EtcdMembershipSpec } from './definition.ts';
 import { specText, type ComponentSpec } from './spec.ts';
 
 const settled: EtcdMembershipSpec = { start: 'settled', directory: 'm-1' };

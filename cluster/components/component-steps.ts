@@ -1,7 +1,6 @@
-import type { Component } from './component.ts';
-import type { Phase } from '../plan.ts';
-import type { ContainerTarget, StepBase, Target } from '../reconcile/step-base.ts';
+import type { ContainerTarget, StepBase, Target, Phase } from '../reconcile/step-base.ts';
 import { nodesAndReasons, nodeListText, onEachNode } from '../reconcile/step-definition.ts';
+import type { Component } from './component.ts';
 
 /**
  * Checks a node's prerequisites, pulls the images, and creates the file container (a helper container through which files are written to

@@ -3,8 +3,24 @@ import { flagValue } from '../declaration/extra-args.ts';
 import type { Json } from '../declaration/service-options.ts';
 import type { Cipher } from '../encryption/cipher.ts';
 import type { ContainerParts } from './container.ts';
-import type { EtcdMembershipSpec } from './specs/etcd.ts';
 import type { ComponentSpec } from './spec.ts';
+
+/**
+ * How an etcd member is started (W-04 to W-06). At the `first` start, the member has an empty data directory, and joins or bootstraps a
+ * cluster. Every later start is `settled`: the member uses its existing data, and fails if the data directory is empty.
+ */
+export type EtcdMembershipSpec =
+  | { start: 'settled'; directory: string }
+  | {
+      start: 'first';
+      directory: string;
+      /** The value of `--initial-cluster-token`. */
+      token: string;
+      /** The value of `--initial-cluster-state`. */
+      cluster: 'new' | 'existing';
+      /** All members of the initial cluster, this one included. */
+      members: { name: string; address: string }[];
+    };
 
 /** A component's container, files and health port on a node. `componentSpec` adds its image and the user's settings. */
 export interface ComponentDefinition {

@@ -34,3 +34,24 @@ export interface NodeDeclaration extends NodeInput {
   name: string;
   ssh: NodeInput['ssh'] & { port: number };
 }
+
+/** The valid fields of a document, and its nodes as they were written. */
+export interface DeclarationParts {
+  fields: Partial<DeclarationInput>;
+  /** Names of all top-level fields, including invalid fields. */
+  declaredFields: string[];
+  nodes: RawNode[];
+  /** Names of all pools, including invalid pools. */
+  poolNames: string[];
+}
+
+/** A node as written: any field may be invalid. */
+export interface RawNode {
+  index: number;
+  address: string | undefined;
+  hostname: string | undefined;
+  hostKey: string | undefined;
+  pool: string | undefined;
+  /** `unclear` if `control_plane` is not a boolean. */
+  controlPlane: boolean | 'unclear';
+}

@@ -1,14 +1,15 @@
+import type { Placement } from '../components/rollout/placement.ts';
 import { controlPlaneNames, controlPlanes } from '../declaration/nodes.ts';
-import { quorum } from './quorum.ts';
+import type { EtcdRecord } from '../observation.ts';
+import { combine, nothing, placements, type Contribution, type Facts } from '../reconcile/facts.ts';
 import { bootstrapEtcd } from './bootstrap.ts';
-import { maintainEtcd } from './restarts.ts';
-import { isUndeclaredMember } from './membership/undeclared-member.ts';
 import { changeMembership } from './membership/decide-membership.ts';
 import { startVotersAwaitingRemoval } from './membership/failed.ts';
+import { isUndeclaredMember } from './membership/undeclared-member.ts';
+import { quorum } from './quorum.ts';
+import { maintainEtcd } from './restarts.ts';
 import { startUndeclaredMembers, startStoppedMembers } from './start.ts';
 import { alarmBlockers, isComingUp, reportUnsyncedVoters } from './voters.ts';
-import type { EtcdRecord } from '../observation.ts';
-import { combine, nothing, placements, type Contribution, type Facts, type Placement } from '../reconcile/facts.ts';
 
 export interface EtcdDecision extends Contribution {
   /** Whether Kubernetes components may be started and changed now. */

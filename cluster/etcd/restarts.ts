@@ -1,16 +1,17 @@
+import { isRunning, targetForRunStep } from '../components/rollout/placement.ts';
+import type { Placement } from '../components/rollout/placement.ts';
+import { failedStepReason, whyUnproven } from '../components/rollout/rollout.ts';
 import type { Declaration } from '../declaration/declaration.ts';
 import { versionOfImage } from '../declaration/image-reference.ts';
 import { controlPlanes } from '../declaration/nodes.ts';
-import { mayRestartVoter } from './restart.ts';
-import { refused, type Verdict } from './verdict.ts';
 import type { EtcdMember, EtcdObservation } from '../observation.ts';
+import { nothing, type Contribution, type Facts, type Reason } from '../reconcile/facts.ts';
 import type { Disruption } from '../reconcile/step-base.ts';
 import type { Step } from '../reconcile/step.ts';
-import { nothing, type Contribution, type Facts, type Placement, type Reason } from '../reconcile/facts.ts';
-import { refusalReason } from './membership/change.ts';
-import { isRunning, targetForRunStep } from '../components/rollout/placement.ts';
-import { failedStepReason, whyUnproven } from '../components/rollout/rollout.ts';
 import { componentVersionsIn, whySkewTooLarge } from '../upgrades/version-skew.ts';
+import { refusalReason } from './membership/change.ts';
+import { mayRestartVoter } from './restart.ts';
+import { refused, type Verdict } from './verdict.ts';
 
 type ObservedEtcd = Extract<EtcdObservation, { state: 'observed' }>;
 

@@ -1,11 +1,3 @@
-import { etcdDataRoot, isSettledSpec } from '../components/specs/etcd.ts';
-import { workerNodesOf } from '../declaration/nodes.ts';
-import { mayStartVoter } from './directory.ts';
-import { quorum } from './quorum.ts';
-import type { Blocker } from '../plan.ts';
-import type { RestartEtcdMember } from './etcd-steps.ts';
-import type { Step } from '../reconcile/step.ts';
-import { nothing, usableNode, type Contribution, type Facts, type Placement } from '../reconcile/facts.ts';
 import {
   conditionOf,
   hasWantedSpec,
@@ -14,9 +6,17 @@ import {
   mayRecover,
   targetForRunStep,
   targetForStartStep,
-  type NodeContainer,
 } from '../components/rollout/placement.ts';
+import type { NodeContainer, Placement } from '../components/rollout/placement.ts';
 import { crashLoopBlocker, whyUnproven } from '../components/rollout/rollout.ts';
+import { etcdDataRoot, isSettledSpec } from '../components/specs/etcd.ts';
+import { workerNodesOf } from '../declaration/nodes.ts';
+import type { Blocker } from '../plan.ts';
+import { nothing, usableNode, type Contribution, type Facts } from '../reconcile/facts.ts';
+import type { Step } from '../reconcile/step.ts';
+import { mayStartVoter } from './directory.ts';
+import type { RestartEtcdMember } from './etcd-steps.ts';
+import { quorum } from './quorum.ts';
 
 /**
  * Starts stopped members, but only if their data directory is intact (W-05, W-06). They are started with the settled spec, which requires

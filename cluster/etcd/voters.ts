@@ -1,6 +1,3 @@
-import type { EtcdMember } from '../observation.ts';
-import type { Blocker } from '../plan.ts';
-import { nothing, type Contribution, type FoundWait, type Placement } from '../reconcile/facts.ts';
 import {
   isCrashingOrStuck,
   isRunning,
@@ -8,6 +5,10 @@ import {
   mayRecover,
   startUpSeconds,
 } from '../components/rollout/placement.ts';
+import type { Placement } from '../components/rollout/placement.ts';
+import type { EtcdMember } from '../observation.ts';
+import type { Blocker } from '../plan.ts';
+import { nothing, type Contribution, type FoundWait } from '../reconcile/facts.ts';
 
 /**
  * Reports each voter that is out of sync: as a wait if the voter has just started or did not respond in time, and otherwise as a blocker.

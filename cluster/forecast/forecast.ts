@@ -1,10 +1,10 @@
-import type { ApprovalReason } from '../declaration/maintenance.ts';
-import { describeStep } from '../reconcile/step.ts';
-import type { Disruption } from '../reconcile/step-base.ts';
-import type { Phase, Plan } from '../plan.ts';
 import { noApprovalAnswers } from '../approvals/approval.ts';
+import type { ApprovalReason } from '../declaration/maintenance.ts';
+import type { Plan } from '../plan.ts';
 import { decide } from '../reconcile/decide.ts';
 import type { Facts } from '../reconcile/facts.ts';
+import type { Disruption, Phase } from '../reconcile/step-base.ts';
+import { describeStep } from '../reconcile/step.ts';
 import { predict } from './predict.ts';
 
 /** The rounds that are expected after the first round, assuming that every step succeeds and every approval is granted. */

@@ -1,8 +1,8 @@
-import { controlPlanes, nodeNamed } from '../declaration/nodes.ts';
 import { peerUrl } from '../components/specs/etcd.ts';
+import { controlPlanes, nodeNamed } from '../declaration/nodes.ts';
 import type { EtcdMember, EtcdRecord, Membership } from '../observation.ts';
-import type { Draft } from './predict.ts';
 import { predictContainerRunning, predictContainerRemoved } from './predicted-nodes.ts';
+import type { Draft } from './predicted-nodes.ts';
 
 /** Seconds for which a predicted member is assumed to have been stable: more than any rule requires. */
 const stableSeconds = 3_600;

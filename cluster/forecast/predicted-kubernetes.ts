@@ -1,14 +1,14 @@
+import type { Component } from '../components/component.ts';
+import { cniConfiguration } from '../components/specs/cni.ts';
+import { nodeNamed } from '../declaration/nodes.ts';
+import { machineAddress } from '../maintenance/repair.ts';
+import { attributeChanges } from '../nodes/attribute-changes.ts';
+import type { DrainPurpose, KubernetesNode, Observation } from '../observation.ts';
 import { builtInObjects } from '../resources/built-in/built-in-objects.ts';
 import { flannelAnnotation } from '../resources/built-in/labels.ts';
 import { objectKey } from '../resources/kubernetes-object.ts';
-import { cniConfiguration } from '../components/specs/cni.ts';
-import type { Component } from '../components/component.ts';
-import { nodeNamed } from '../declaration/nodes.ts';
-import { attributeChanges } from '../nodes/attribute-changes.ts';
-import type { DrainPurpose, KubernetesNode, Observation } from '../observation.ts';
-import { machineAddress } from '../maintenance/repair.ts';
-import type { Draft } from './predict.ts';
 import { predictCniPrograms, predictContainerRunning } from './predicted-nodes.ts';
+import type { Draft } from './predicted-nodes.ts';
 
 /** Predicts that all built-in objects are up to date. Also clears any failure of DNS or the pod network, because new pods may fix it. */
 export function predictObjectsApplied(draft: Draft): void {

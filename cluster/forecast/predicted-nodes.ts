@@ -1,10 +1,24 @@
 import { canonicalJson } from '../canonical.ts';
 import { componentSpec, componentsOf } from '../components/component-spec.ts';
 import type { Component } from '../components/component.ts';
-import { nodeNamed } from '../declaration/nodes.ts';
-import type { ContainerObservation, ObservedNode } from '../observation.ts';
 import { wantedSpec } from '../components/rollout/wanted-spec.ts';
-import type { Draft } from './predict.ts';
+import type { Declaration } from '../declaration/declaration.ts';
+import { nodeNamed } from '../declaration/nodes.ts';
+import type { ContainerObservation, ObservedNode, KubernetesNode, Observation } from '../observation.ts';
+
+export interface PredictionInput {
+  declaration: Declaration;
+  observation: Observation;
+}
+
+/**
+ * A copy of an observation, which the `Effects` functions mutate in place. Copying the observation again for each node of a step would
+ * take time quadratic in the number of nodes.
+ */
+export interface Draft extends PredictionInput {
+  /** Node objects by name: they override those in `observation`. */
+  nodeObjects: Map<string, KubernetesNode>;
+}
 
 /** Applies `change` to the observation of a declared or departing node. A node that was not observed stays unknown. */
 function changeNode({ observation }: Draft, name: string, change: (node: ObservedNode) => ObservedNode): void {

@@ -1,32 +1,26 @@
-import { isControlPlane, nodeNamed } from '../declaration/nodes.ts';
-import { reasonWhenNext } from './machine-queue.ts';
-import type { RebootRecord } from '../observation.ts';
-import { rebootQueue, rebootStage, type RebootStage } from './reboot.ts';
-import { isOutForRepair } from './repair.ts';
-import { nodesOf, type Step } from '../reconcile/step.ts';
-import { kubernetesNode } from '../view.ts';
 import { applyApprovalPolicy, lacksApproval } from '../approvals/decide-approvals.ts';
-import { decideDrain } from './decide-drain.ts';
+import { conditionOf } from '../components/rollout/placement.ts';
+import { isControlPlane, nodeNamed } from '../declaration/nodes.ts';
 import { nothing, usableNode, type Contribution, type Facts } from '../reconcile/facts.ts';
 import { withoutStepsOnPausedNodes } from '../reconcile/leases.ts';
+import { secondsBetween } from '../reconcile/seconds-between.ts';
+import { withoutSetAside } from '../reconcile/set-aside.ts';
+import { nodesOf, type Step } from '../reconcile/step.ts';
+import { kubernetesNode } from '../view.ts';
+import { decideDrain } from './decide-drain.ts';
+import { reasonWhenNext } from './machine-queue.ts';
 import {
   nextReboots,
   kubernetesUnobservedReason,
   whyNotRebootControlPlane,
   whyNoRebootMayBegin,
 } from './next-reboots.ts';
-import { conditionOf } from '../components/rollout/placement.ts';
-import { secondsBetween } from '../reconcile/seconds-between.ts';
-import { withoutSetAside } from '../reconcile/set-aside.ts';
+import type { WantedReboot } from './next-reboots.ts';
+import { rebootQueue, rebootStage } from './reboot.ts';
+import { isOutForRepair } from './repair.ts';
 
 /** Seconds between two checks of whether a rebooted machine is back. `absent` applies once the reboot has exceeded its timeout. */
 const checkIntervalSeconds = { rebooting: 5, absent: 60 };
-
-export interface WantedReboot {
-  name: string;
-  record: RebootRecord;
-  stage: RebootStage;
-}
 
 type PartialContribution = Partial<Contribution> & { notes?: string[] };
 

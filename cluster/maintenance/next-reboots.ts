@@ -1,12 +1,18 @@
+import { isReadyEndpoint, mayOtherApiServersBeReady } from '../components/rollout/api-endpoints.ts';
 import { controlPlanes, isControlPlane, nodeNamed } from '../declaration/nodes.ts';
+import type { RepairRecord, RebootRecord } from '../observation.ts';
+import { placements, type Facts } from '../reconcile/facts.ts';
+import { describeStep, nodesOf, type Step } from '../reconcile/step.ts';
 import { machineList, whyNoFreeSlot } from './machine-queue.ts';
 import { mayBePoweredOff, isOutOfService } from './out-of-service.ts';
-import type { RepairRecord } from '../observation.ts';
+import type { RebootStage } from './reboot.ts';
 import { isRepairInProgress, machineName, repairQueue, repairStage } from './repair.ts';
-import { describeStep, nodesOf, type Step } from '../reconcile/step.ts';
-import { isReadyEndpoint, mayOtherApiServersBeReady } from '../components/rollout/api-endpoints.ts';
-import { placements, type Facts } from '../reconcile/facts.ts';
-import type { WantedReboot } from './decide-reboots.ts';
+
+export interface WantedReboot {
+  name: string;
+  record: RebootRecord;
+  stage: RebootStage;
+}
 
 /** A reason to wait: while Kubernetes can't be observed, it is unknown which pods are left on a node. */
 export const kubernetesUnobservedReason = "Kubernetes can't be observed";

@@ -1,5 +1,6 @@
-import type { Facts, Placement, Reason } from './facts.ts';
+import type { Placement } from '../components/rollout/placement.ts';
 import type { RolloutLimits } from '../components/rollout/rollout.ts';
+import type { Facts, Reason } from './facts.ts';
 
 /**
  * A check that returns why a change to a component on a node has to wait, or undefined if the change may proceed. `decide.ts` lists these

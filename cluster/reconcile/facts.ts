@@ -1,31 +1,20 @@
 import type { ApprovalFacts } from '../approvals/approval.ts';
-import type { componentSpec } from '../components/component-spec.ts';
 import { lifetimesOf, whyRenew } from '../certificates/expiry.ts';
-import { certificateReloadMethod } from '../certificates/holders.ts';
 import { heldCertificates } from '../certificates/held.ts';
+import { certificateReloadMethod } from '../certificates/holders.ts';
+import type { componentSpec } from '../components/component-spec.ts';
 import type { Component } from '../components/component.ts';
 import { imageFromSpecLabel } from '../components/image-from-label.ts';
+import { driftOnNode } from '../components/rollout/node-drift.ts';
+import { conditionOf, isRunning } from '../components/rollout/placement.ts';
+import type { Placement } from '../components/rollout/placement.ts';
+import { wantedSpec } from '../components/rollout/wanted-spec.ts';
 import type { Declaration, NodeDeclaration } from '../declaration/declaration.ts';
 import { controlPlanes, workerNodesOf } from '../declaration/nodes.ts';
 import { memoByIdentity } from '../memo.ts';
 import type { ContainerObservation, Observation, ObservedNode } from '../observation.ts';
 import type { Blocker, Wait } from '../plan.ts';
-import type { Step } from './step.ts';
-import type { ErrorCode } from '../errors.ts';
-import { driftOnNode } from '../components/rollout/node-drift.ts';
-import { conditionOf, isRunning, type Condition } from '../components/rollout/placement.ts';
-import { wantedSpec } from '../components/rollout/wanted-spec.ts';
-
-/** A step that has failed in this operation. It is reported, and is not retried until the next operation. */
-export interface SetAside {
-  step: Step['kind'];
-  /** Absent for a step that is not about a single node. */
-  node?: string;
-  component?: Component;
-  code: ErrorCode;
-  because: string;
-  fix?: string;
-}
+import type { Step, SetAside } from './step.ts';
 
 export interface Facts {
   declaration: Declaration;
@@ -128,25 +117,6 @@ export function usableNode(facts: Facts, name: string): ObservedNode | undefined
  */
 export function isPrepared(node: ObservedNode): boolean {
   return node.preflight === 'passed';
-}
-
-/** A component on one node: its container, and how the container differs from the wanted spec. */
-export interface Placement {
-  node: NodeDeclaration;
-  component: Component;
-  container: ContainerObservation | undefined;
-  condition: Condition;
-  /** Why the container must be recreated, e.g. a changed field as "from → to". Undefined if it is up to date or does not exist. */
-  drift: string | undefined;
-  /**
-   * Why the component's files have to be reinstalled without a restart. Either files are damaged, or certificates are due for renewal and
-   * the component can reload them while it runs.
-   */
-  renewal?: string;
-  /** Whether a person has paused the node, so that no step runs on it. */
-  isPaused: boolean;
-  /** The step that was set aside: it has failed for this component in this operation. */
-  failedStep: SetAside | undefined;
 }
 
 /**

@@ -1,8 +1,9 @@
-import type { Blocker, Phase, Plan, Wait } from '../plan.ts';
-import { phaseOf, type Step } from './step.ts';
-import type { Contribution, Facts, FoundBlocker, FoundWait, HeldWork } from './facts.ts';
 import { overdueCertificates } from '../certificates/overdue-certificates.ts';
+import type { Blocker, Plan, Wait } from '../plan.ts';
+import type { Contribution, Facts, FoundBlocker, FoundWait, HeldWork } from './facts.ts';
 import { mergeBlockersByReason, mergeWaitsByReason } from './same-reason.ts';
+import type { Phase } from './step-base.ts';
+import { phaseOf, type Step } from './step.ts';
 
 /** The steps that may begin now. `blockers` and `waits` say why the other steps were removed from the plan. */
 interface Decision extends Required<Pick<Plan, 'steps' | 'blockers' | 'pending' | 'notes'>> {

@@ -1,9 +1,11 @@
 import type { Component } from '../components/component.ts';
-import type { DrainNode } from '../nodes/node-steps.ts';
-import type { RemovalManner } from '../etcd/membership/membership-steps.ts';
+import type { DrainPurpose } from '../observation.ts';
 import type { Endpoints } from '../resources/endpoint-slice.ts';
 import type { ResourceKey } from '../resources/user/resource-key.ts';
 import type { Mandate, NodeMandate, ComponentMandate } from './mandates.ts';
+
+/** The kinds of removal; each has its own safety rules (I-08, I-09, I-13). A member that lost its data rejoins as a new member (W-05). */
+export type RemovalManner = 'healthy-voter' | 'failed-voter' | 'lost-data' | 'learner';
 
 /**
  * Activities on one node. Each performs one action: it reads the state, checks it, acts, and verifies the result. A retry reuses the
@@ -83,7 +85,7 @@ export interface DepartureActivities {
    * A declared node is drained only for an upgrade, a reboot or a repair. A node that is no longer declared is drained only for its
    * removal.
    */
-  evictPods(input: NodeMandate & { before: DrainNode['before'] }): Promise<void>;
+  evictPods(input: NodeMandate & { before: DrainPurpose }): Promise<void>;
   /** Stops and removes the container of a component. Not for etcd. */
   removeContainer(input: NodeMandate & { component: Exclude<Component, 'etcd'> }): Promise<void>;
   deleteNodeObject(input: NodeMandate): Promise<void>;

@@ -24,3 +24,19 @@ export interface StepBase {
   /** Fingerprints of the approvals that allow the step, if it needed any. */
   approvals?: string[];
 }
+
+export type Phase =
+  | 'prepare'
+  | 'proxies'
+  | 'etcd-bootstrap'
+  | 'api-servers'
+  | 'components'
+  | 'certificates'
+  | 'etcd-maintenance'
+  | 'kubernetes-objects'
+  | 'node-attributes'
+  | 'departures'
+  | 'repairs'
+  | 'reboots'
+  | 'waiting'
+  | 'converged';

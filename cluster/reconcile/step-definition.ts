@@ -1,9 +1,9 @@
+import type { Component } from '../components/component.ts';
+import type { Effects } from '../forecast/effects.ts';
+import type { Draft } from '../forecast/predicted-nodes.ts';
 import type { Mandate, NodeMandate } from './mandates.ts';
 import type { StepActivities } from './step-activities.ts';
-import type { Component } from '../components/component.ts';
-import type { Draft, Effects } from '../forecast/predict.ts';
-import type { Phase } from '../plan.ts';
-import type { StepBase, Target } from './step-base.ts';
+import type { StepBase, Target, Phase } from './step-base.ts';
 
 /** A part of a step that succeeds or fails independently. A unit is either the work on one node or the whole step. */
 export interface Unit {

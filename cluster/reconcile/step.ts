@@ -1,13 +1,15 @@
-import type { Mandate } from './mandates.ts';
-import type { Phase } from '../plan.ts';
 import { componentSteps } from '../components/component-steps.ts';
-import type { StepDefinition, Unit } from './step-definition.ts';
+import type { Component } from '../components/component.ts';
+import type { ErrorCode } from '../errors.ts';
 import { etcdSteps } from '../etcd/etcd-steps.ts';
 import { membershipSteps } from '../etcd/membership/membership-steps.ts';
-import { nodeSteps } from '../nodes/node-steps.ts';
-import { objectSteps } from '../resources/object-steps.ts';
 import { rebootSteps } from '../maintenance/reboot-steps.ts';
 import { repairSteps } from '../maintenance/repair-steps.ts';
+import { nodeSteps } from '../nodes/node-steps.ts';
+import { objectSteps } from '../resources/object-steps.ts';
+import type { Mandate } from './mandates.ts';
+import type { Phase } from './step-base.ts';
+import type { StepDefinition, Unit } from './step-definition.ts';
 
 const definitions = {
   ...componentSteps,
@@ -56,4 +58,15 @@ export const phaseOf = (step: Step): Phase => stepDefinitionOf(step).phase(step)
 export function nodesOf(step: Step): string[] {
   if ('targets' in step) return step.targets.map(({ node }) => node);
   return 'target' in step ? [step.target.node] : [];
+}
+
+/** A step that has failed in this operation. It is reported, and is not retried until the next operation. */
+export interface SetAside {
+  step: Step['kind'];
+  /** Absent for a step that is not about a single node. */
+  node?: string;
+  component?: Component;
+  code: ErrorCode;
+  because: string;
+  fix?: string;
 }

@@ -1,9 +1,9 @@
 import type { ApprovedRequest } from '../certificates/signing-request.ts';
-import { resourceListText } from '../plan.ts';
-import { endpointsIn, type Endpoints } from './endpoint-slice.ts';
-import type { ResourceKey } from './user/resource-key.ts';
 import type { StepBase } from '../reconcile/step-base.ts';
 import { singleUnitStep, listNames } from '../reconcile/step-definition.ts';
+import { endpointsIn, type Endpoints } from './endpoint-slice.ts';
+import { resourceListText } from './user/resource-key.ts';
+import type { ResourceKey } from './user/resource-key.ts';
 
 /** Applies built-in Kubernetes objects. */
 export interface ApplyObjects extends StepBase {

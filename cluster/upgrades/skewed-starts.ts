@@ -1,7 +1,9 @@
+import { apiServerPlacements } from '../components/rollout/api-servers.ts';
+import { isRunning } from '../components/rollout/placement.ts';
+import type { Placement } from '../components/rollout/placement.ts';
+import { holdBackIf } from '../components/rollout/rollout.ts';
 import { versionOfImage } from '../declaration/image-reference.ts';
 import { minorOf, parseVersion } from '../declaration/versions/versions.ts';
-import type { Step } from '../reconcile/step.ts';
-import { apiServerPlacements } from '../components/rollout/api-servers.ts';
 import {
   combine,
   imageOf,
@@ -9,11 +11,9 @@ import {
   placements,
   type Contribution,
   type Facts,
-  type Placement,
   type Reason,
 } from '../reconcile/facts.ts';
-import { isRunning } from '../components/rollout/placement.ts';
-import { holdBackIf } from '../components/rollout/rollout.ts';
+import type { Step } from '../reconcile/step.ts';
 import { componentVersionsIn, isOlderMinor, upgradedAfterApiServers } from './version-skew.ts';
 
 const kubernetesComponents = ['kube-apiserver', ...upgradedAfterApiServers];

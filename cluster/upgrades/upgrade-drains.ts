@@ -1,19 +1,12 @@
+import { isRunning, pausedLast } from '../components/rollout/placement.ts';
+import type { Placement } from '../components/rollout/placement.ts';
 import { optionsOf } from '../declaration/pools.ts';
 import { isOutOfService } from '../maintenance/out-of-service.ts';
-import { kubernetesNode } from '../view.ts';
-import type { Step } from '../reconcile/step.ts';
-import type { Target } from '../reconcile/step-base.ts';
 import { nextDrainStage } from '../nodes/departing.ts';
-import {
-  combine,
-  imageOf,
-  nothing,
-  type Contribution,
-  type Facts,
-  type Placement,
-  type Reason,
-} from '../reconcile/facts.ts';
-import { isRunning, pausedLast } from '../components/rollout/placement.ts';
+import { combine, imageOf, nothing, type Contribution, type Facts, type Reason } from '../reconcile/facts.ts';
+import type { Target } from '../reconcile/step-base.ts';
+import type { Step } from '../reconcile/step.ts';
+import { kubernetesNode } from '../view.ts';
 
 /** Returns a check that blocks the upgrade of a kubelet until its node is drained. The check returns the reason to wait, if any. */
 export function untilDrained(facts: Facts): (kubelet: Placement) => Reason | undefined {

@@ -1,5 +1,5 @@
-import type { ImageRecipe } from './images.ts';
-import { publishedImages, type ImageFacts } from './published-images.ts';
+import { publishedImages } from './published-images.ts';
+import type { ImageFacts, ImageRecipe } from './published-images.ts';
 
 /** Takes the place of Alpine with the packages that the published images add: BusyBox, bash, curl, dig, nc and nginx. */
 const toolbox = 'cke.lab/conformance-toolbox:1';

@@ -12,23 +12,23 @@ import {
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { run, spawnOutputStream } from '../command.ts';
-import { dockerfile, rootArchiveName } from './dockerfile.ts';
-import { busyboxImage, debianImage, imageRecipes, moreImages, toolsOf } from './images.ts';
-import type { ImageRecipe } from './images.ts';
-import { iptablesWrapper, wrapperScript } from './iptables-wrapper.ts';
 import { withLock } from '../lock.ts';
-import { nodeFiles, pauseImage } from '../node/files.ts';
 import { removeCgroup } from '../node/cgroups.ts';
+import { nodeFiles } from '../node/files.ts';
 import { bootMachine, removeMachineCgroups, killMachine, runInside, waitForServices } from '../node/machine.ts';
 import { runtimeForNodes } from '../node/runtime.ts';
 import type { Progress } from '../progress.ts';
-import { addToRegistryStorage } from './registry-storage.ts';
-import { registryStorageOf } from '../servers/registry.ts';
 import type { Roots } from '../roots.ts';
+import { registryStorageOf } from '../servers/registry.ts';
 import { cacheDirectory, makeDirectories, pathsOf, writeAtomically } from '../state.ts';
 import { resolveTools } from '../toolchain.ts';
 import type { Toolchain } from '../toolchain.ts';
 import type { ToolName } from '../versions.ts';
+import { dockerfile, rootArchiveName } from './dockerfile.ts';
+import { busyboxImage, debianImage, imageRecipes, moreImages, toolsOf, pauseImage } from './images.ts';
+import { iptablesWrapper, wrapperScript } from './iptables-wrapper.ts';
+import type { ImageRecipe } from './published-images.ts';
+import { addToRegistryStorage } from './registry-storage.ts';
 
 const recipeVersion = 5;
 

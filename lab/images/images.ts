@@ -1,23 +1,11 @@
-import { conformanceImages } from './conformance-images.ts';
-import { pauseImage } from '../node/files.ts';
-import { publishedImages, type ImageFacts } from './published-images.ts';
 import { olderKubernetes, currentVersions, previousVersions } from '../versions.ts';
 import type { KubernetesProgram, ToolName } from '../versions.ts';
+import { conformanceImages } from './conformance-images.ts';
+import { publishedImages } from './published-images.ts';
+import type { ImageRecipe } from './published-images.ts';
 
-/** An image that the lab builds itself, under the name that a declaration uses by default. */
-export interface ImageRecipe {
-  readonly name: string;
-  /** The image's base, main program, user, working directory and entrypoint. */
-  readonly facts: ImageFacts;
-  /** Programs to put into the image. Key: absolute path in the image. Value: the lab's name for the tool. */
-  readonly programs: Readonly<Record<string, ToolName>>;
-  /** Directories to copy from a node's Debian root. Key: absolute path in the image. Value: path on the node. */
-  readonly packaged?: Readonly<Record<string, string>>;
-  /** Shell commands that move files from Debian's packages to the paths that they have in the published image. */
-  readonly arrange?: readonly string[];
-  /** Whether pods run the image. If so, it is also imported into containerd. */
-  readonly forPods: 'yes' | 'no';
-}
+/** The sandbox image of pods. It is only in the registry, under several tags; a node's runtime pulls the tag that it wants. */
+export const pauseImage = 'registry.k8s.io/pause:3.10';
 
 export const debianImage = 'cke.lab/debian:12';
 export const busyboxImage = 'cke.lab/busybox:1';

@@ -1,3 +1,20 @@
+import type { ToolName } from '../versions.ts';
+
+/** An image that the lab builds itself, under the name that a declaration uses by default. */
+export interface ImageRecipe {
+  readonly name: string;
+  /** The image's base, main program, user, working directory and entrypoint. */
+  readonly facts: ImageFacts;
+  /** Programs to put into the image. Key: absolute path in the image. Value: the lab's name for the tool. */
+  readonly programs: Readonly<Record<string, ToolName>>;
+  /** Directories to copy from a node's Debian root. Key: absolute path in the image. Value: path on the node. */
+  readonly packaged?: Readonly<Record<string, string>>;
+  /** Shell commands that move files from Debian's packages to the paths that they have in the published image. */
+  readonly arrange?: readonly string[];
+  /** Whether pods run the image. If so, it is also imported into containerd. */
+  readonly forPods: 'yes' | 'no';
+}
+
 /** The properties of an image that decide whether its container runs: user, program, paths, and the other files in it. */
 export interface ImageFacts {
   /**

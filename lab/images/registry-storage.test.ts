@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { pauseImage } from '../node/files.ts';
+import { pauseImage } from './images.ts';
 import { namesInRegistry } from './registry-storage.ts';
 
 const namesOf = (image: string) => namesInRegistry(image).map(({ repository, tag }) => `${repository}:${tag}`);

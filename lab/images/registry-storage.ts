@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, realpathSync, renameSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
-import { pauseImage } from '../node/files.ts';
 import { writeAtomically } from '../state.ts';
+import { pauseImage } from './images.ts';
 
 /** The defaults of containerd 1.6, 1.7 and 2.x, and the versions that go with the lab's Kubernetes releases. */
 const pauseTags = ['3.6', '3.8', '3.10', '3.10.1', '3.10.2'];

@@ -22,8 +22,6 @@ export interface NodeFilesOptions {
   readonly runtime: 'runc' | 'wrapped-runc';
 }
 
-/** The sandbox image of pods. It is only in the registry, under several tags; a node's runtime pulls the tag that it wants. */
-export const pauseImage = 'registry.k8s.io/pause:3.10';
 const runcWrapperPath = '/usr/local/sbin/runc-lab';
 
 /** Path of the program that a node's container runtimes call: runc or its wrapper. */

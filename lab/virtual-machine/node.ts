@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { run, tryRun } from '../command.ts';
 import { LabError } from '../errors.ts';
-import type { NodeControls, NodeService } from '../node/lab-node.ts';
+import type { NodeControls, NodeService } from '../node/controls.ts';
 import { runningProcess } from '../processes.ts';
 import type { Progress } from '../progress.ts';
 import type { NodeContext } from '../state.ts';

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import Docker from 'dockerode';
 import { components, componentInfo, type Component } from '../../cluster/components/component.ts';
-import type { LabNode } from '../../lab/node/lab-node.ts';
-import { p50AndP95Text, type Figure } from './figures.ts';
+import type { LabNode } from '../../lab/node/controls.ts';
 import type { BenchLab } from './bench-lab.ts';
+import { p50AndP95Text, type Figure } from './figures.ts';
 
 /** Ways to kill a container. After `kill -9`, Docker's restart policy brings it back; after the other two, the Temporal worker does. */
 const killMethods = ['docker kill', 'docker rm -f', 'kill -9'] as const;

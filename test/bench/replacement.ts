@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { askStatus } from '../../client/reconcile/requests.ts';
 import { runShowingStderr } from '../../lab/demo/commands.ts';
-import type { LabNode } from '../../lab/node/lab-node.ts';
+import type { LabNode } from '../../lab/node/controls.ts';
+import type { BenchLab } from './bench-lab.ts';
 import { activitiesText, roundsText } from './bootstrap.ts';
 import { secondsText, type Figure } from './figures.ts';
 import { operationsSince } from './operation-history.ts';
-import type { BenchLab } from './bench-lab.ts';
 
 const [originalName, spareName] = ['cp-3', 'spare-1'];
 

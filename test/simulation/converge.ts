@@ -1,14 +1,15 @@
 import { mayRemoveFailedVoter } from '../../cluster/etcd/membership/removal.ts';
 import { approveAll, addIdenticalRevision, rejections } from './events/approval-events.ts';
+import type { OperatorBehaviour } from './events/event-profiles.ts';
 import { endFaults } from './events/events.ts';
 import { lostQuorumWithLeavingVoter, lostMembers } from './events/faults.ts';
+import { advisedDeclaration } from './events/upgrade-edits.ts';
 import { isMemberUp, memberOn } from './model/etcd.ts';
 import { observe } from './model/observe.ts';
 import { logTrace, recordViolation } from './model/world.ts';
+import { startOperation } from './operation.ts';
 import { whyNodesRemain, whyNotConverged, whyUnrelatedWorkRemains } from './properties/plan-properties.ts';
-import { finishCall, settle, startOperation, tick, type Simulation } from './simulation.ts';
-import { advisedDeclaration } from './events/upgrade-edits.ts';
-import type { OperatorBehaviour } from './events/event-profiles.ts';
+import { finishCall, settle, tick, type Simulation } from './simulation.ts';
 
 /** The cluster must converge within this many simulated seconds after the faults end. */
 const convergenceLimitSeconds = 600;

@@ -3,10 +3,11 @@ import type { Reboot, Repair } from '../../cluster/declaration/maintenance.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import { createKillableWorker } from './killable-worker.ts';
 import { createMachines, machineActivities } from './machines.ts';
-import { createSpecCache } from './spec-cache.ts';
 import { convergedWorld } from './model/create-world.ts';
 import { hostOf, recordViolation } from './model/world.ts';
-import { createSimulation, finishCall, settle, startOperation, tick } from './simulation.ts';
+import { startOperation } from './operation.ts';
+import { createSimulation, finishCall, settle, tick } from './simulation.ts';
+import { createSpecCache } from './spec-cache.ts';
 
 /** The commands configured in the declaration run against the model instead of as real processes. */
 const commands = vi.hoisted(() => ({ run: async (_argv: string[]) => '' }));

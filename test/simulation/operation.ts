@@ -1,20 +1,34 @@
+import { approvalsConsumedBy } from '../../cluster/approvals/approval.ts';
+import { CkeError } from '../../cluster/errors.ts';
+import type { Plan } from '../../cluster/plan.ts';
 import type { Mandate } from '../../cluster/reconcile/mandates.ts';
 import type { StepActivities } from '../../cluster/reconcile/step-activities.ts';
-import { approvalsConsumedBy } from '../../cluster/approvals/approval.ts';
-import type { SetAside } from '../../cluster/reconcile/facts.ts';
-import { CkeError } from '../../cluster/errors.ts';
-import type { OperationReport, Plan } from '../../cluster/plan.ts';
 import type { Unit } from '../../cluster/reconcile/step-definition.ts';
-import { type Step, unitsOf } from '../../cluster/reconcile/step.ts';
-import type { Run } from './calls/calls.ts';
+import { unitsOf } from '../../cluster/reconcile/step.ts';
+import type { Step, SetAside } from '../../cluster/reconcile/step.ts';
 import { modelActivities } from './calls/activities.ts';
-import type { Simulation } from './simulation.ts';
-import { logTrace } from './model/world.ts';
+import type { Run } from './calls/calls.ts';
+import { logTrace, recordViolation } from './model/world.ts';
+import type { Simulation, Report } from './simulation.ts';
+
+export function startOperation(simulation: Simulation): void {
+  if (simulation.run !== undefined) return;
+  const run: Run = { epoch: 0, state: 'alive' };
+  simulation.run = run;
+  void operate(simulation, run).then(
+    (report) => {
+      if (run.state === 'dead') return;
+      simulation.run = undefined;
+      simulation.lastReport = { ...report, at: simulation.world.now };
+      logTrace(simulation.world, `operation ${run.epoch} ends: ${report.outcome}`);
+    },
+    (error: unknown) =>
+      recordViolation(simulation.world, 'no exception', String(error instanceof Error ? error.stack : error)),
+  );
+}
 
 const maxWaitSeconds = 25;
 const maxAttempts = 4;
-
-export type Report = Pick<OperationReport, 'outcome' | 'done' | 'blockers' | 'waits' | 'pending' | 'rounds'>;
 
 /**
  * Simulates one operation. Mirrors the loop of workflows/reconcile/reconcile.workflow.ts and round.ts, with the model's clock and activities, but

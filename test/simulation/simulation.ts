@@ -1,23 +1,25 @@
-import { createSyncTracker, type SyncTracker } from '../../activities/etcd/sync-tracker.ts';
 import { approvalFacts, obsoleteApprovals } from '../../activities/approvals/approvals.ts';
+import { createSyncTracker, type SyncTracker } from '../../activities/etcd/sync-tracker.ts';
+import type { ApprovalFacts } from '../../cluster/approvals/approval.ts';
+import type { Observation } from '../../cluster/observation.ts';
+import type { Plan, OperationReport } from '../../cluster/plan.ts';
 import { decide } from '../../cluster/reconcile/decide.ts';
 import type { StepActivities } from '../../cluster/reconcile/step-activities.ts';
-import type { ApprovalFacts } from '../../cluster/approvals/approval.ts';
-import type { SetAside } from '../../cluster/reconcile/facts.ts';
-import type { Observation } from '../../cluster/observation.ts';
-import type { Plan } from '../../cluster/plan.ts';
-import { createCalls, type Call, type Calls, type Decision, type Run } from './calls/calls.ts';
-import type { SpecCache } from './spec-cache.ts';
+import type { SetAside } from '../../cluster/reconcile/step.ts';
+import { createCalls } from './calls/calls.ts';
+import type { Call, Calls, Decision, Run } from './calls/calls.ts';
 import { validGrantedApprovals, recordApprovalRequests, markApprovalsSpent, modelDate } from './model/approvals.ts';
 import { tickEngine } from './model/engine.ts';
 import { tickEtcd } from './model/etcd.ts';
 import { tickKubernetes } from './model/kubernetes.ts';
 import { observe, type BlindSpot } from './model/observe.ts';
-import { newestDeclaration, logTrace, recordViolation, type World } from './model/world.ts';
-import { operate, type Report } from './operation.ts';
-import { pick } from './schedules.ts';
+import { newestDeclaration, logTrace, type World } from './model/world.ts';
 import { checkPlan } from './properties/plan-properties.ts';
 import { afterEvent, afterObservation, createSafetyState, type SafetyState } from './properties/properties.ts';
+import { pick } from './schedules.ts';
+import type { SpecCache } from './spec-cache.ts';
+
+export type Report = Pick<OperationReport, 'outcome' | 'done' | 'blockers' | 'waits' | 'pending' | 'rounds'>;
 
 export interface Simulation {
   world: World;
@@ -128,22 +130,6 @@ export function finishCall(world: World, call: Call, ending: Parameters<Call['en
   const late = call.run.state === 'dead' ? ' (late)' : '';
   logTrace(world, `${call.what}${ending === 'done' ? '' : `: ${ending}`}${late}`);
   call.end(ending);
-}
-
-export function startOperation(simulation: Simulation): void {
-  if (simulation.run !== undefined) return;
-  const run: Run = { epoch: 0, state: 'alive' };
-  simulation.run = run;
-  void operate(simulation, run).then(
-    (report) => {
-      if (run.state === 'dead') return;
-      simulation.run = undefined;
-      simulation.lastReport = { ...report, at: simulation.world.now };
-      logTrace(simulation.world, `operation ${run.epoch} ends: ${report.outcome}`);
-    },
-    (error: unknown) =>
-      recordViolation(simulation.world, 'no exception', String(error instanceof Error ? error.stack : error)),
-  );
 }
 
 /** Kills the manager. Calls that it has already sent may still take effect. */

@@ -1,12 +1,12 @@
-import { componentInfo, type Component } from '../../cluster/components/component.ts';
 import { componentSpec } from '../../cluster/components/component-spec.ts';
+import { componentInfo, type Component } from '../../cluster/components/component.ts';
+import type { EtcdMembershipSpec } from '../../cluster/components/definition.ts';
 import { explainDrift } from '../../cluster/components/drift.ts';
 import { imageFromSpecLabel } from '../../cluster/components/image-from-label.ts';
-import type { EtcdMembershipSpec } from '../../cluster/components/specs/etcd.ts';
 import { specText, type ComponentSpec } from '../../cluster/components/spec.ts';
-import type { CompareSpec } from '../../cluster/reconcile/facts.ts';
 import type { Declaration, NodeDeclaration } from '../../cluster/declaration/declaration.ts';
 import { controlPlaneNames } from '../../cluster/declaration/nodes.ts';
+import type { CompareSpec } from '../../cluster/reconcile/facts.ts';
 import { declare, type FleetShape } from './model/fleet.ts';
 
 type WantedSpecInput = Parameters<typeof componentSpec>[0];

@@ -1,18 +1,19 @@
 import { hash } from 'node:crypto';
 import { defaultPayloadConverter } from '@temporalio/common';
 import { describe, expect, test, vi } from 'vitest';
-import { createPayloadCodec } from '../../activities/manager/payloads/codec.ts';
 import { kubernetesActivities } from '../../activities/kubernetes/steps.ts';
-import { plain } from '../../client/terminal/paint.ts';
+import { createPayloadCodec } from '../../activities/manager/payloads/codec.ts';
 import { nodeTable } from '../../client/reconcile/status-text.ts';
+import { plain } from '../../client/terminal/paint.ts';
 import { viewCertificates } from '../../cluster/certificates/view.ts';
-import { decide } from '../../cluster/reconcile/decide.ts';
-import type { Facts, SetAside } from '../../cluster/reconcile/facts.ts';
-import { forecast } from '../../cluster/forecast/forecast.ts';
-import { converged } from '../../cluster/reconcile/testing/fleet.ts';
-import { crashLooping, missingContainer, outdated, unreachable } from '../../cluster/reconcile/testing/situations.ts';
 import { departedNodes } from '../../cluster/declaration/enrolled.ts';
 import { parseDeclaration } from '../../cluster/declaration/parse/parse.ts';
+import { forecast } from '../../cluster/forecast/forecast.ts';
+import { decide } from '../../cluster/reconcile/decide.ts';
+import type { Facts } from '../../cluster/reconcile/facts.ts';
+import type { SetAside } from '../../cluster/reconcile/step.ts';
+import { converged } from '../../cluster/reconcile/testing/fleet.ts';
+import { crashLooping, missingContainer, outdated, unreachable } from '../../cluster/reconcile/testing/situations.ts';
 import { viewCluster } from '../../cluster/view.ts';
 import { declareFleet, fleetYaml, withRecords } from '../fleet/declare-fleet.ts';
 

@@ -2,8 +2,8 @@ import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { execPath } from 'node:process';
 import type { ClientCredentials } from '../../activities/access/own-credentials.ts';
+import type { LabNode } from '../../lab/node/controls.ts';
 import { fromJson } from '../scenarios/support/json.ts';
-import type { LabNode } from '../../lab/node/lab-node.ts';
 
 /** One request by a client that retries if its connection breaks. */
 export interface RiversRequest {

@@ -1,16 +1,22 @@
 import * as wf from '@temporalio/workflow';
 import type { Decision } from '../../activities/contracts/operations.ts';
-import type { Mandate } from '../../cluster/reconcile/mandates.ts';
-import type { SetAside } from '../../cluster/reconcile/facts.ts';
 import type { Complaint } from '../../cluster/errors.ts';
+import { inMarkdown } from '../../cluster/foreign-text.ts';
+import type { Mandate } from '../../cluster/reconcile/mandates.ts';
 import type { Unit } from '../../cluster/reconcile/step-definition.ts';
-import { recurringStepKinds, describeStep, nodesOf, type Step, unitsOf } from '../../cluster/reconcile/step.ts';
-import type { batch } from './batch.workflow.ts';
+import { recurringStepKinds, describeStep, nodesOf, unitsOf } from '../../cluster/reconcile/step.ts';
+import type { Step, SetAside } from '../../cluster/reconcile/step.ts';
 import { mapBounded } from '../bounded.ts';
 import { batchWorkflowId, type OperationProgress } from '../contracts.ts';
 import { complaintOfFailure } from '../failures.ts';
 import { stepActivities } from '../proxies.ts';
-import { inMarkdown } from '../../cluster/foreign-text.ts';
+
+export interface BatchInput {
+  step: Step;
+  mandate: Mandate;
+  /** Maximum number of nodes on which the step runs at the same time. */
+  lanes: number;
+}
 
 /**
  * A step with up to this many nodes runs in the operation's own workflow. Larger steps run in batches, which are child workflows with
@@ -139,7 +145,7 @@ async function runBatches({ step, mandate, lanes, round, index, onProgress }: St
   let finished = 0;
   const results = await mapBounded(batches, parallelBatches, async (batchStep) => {
     const number = batches.indexOf(batchStep);
-    const result = await wf.executeChild<typeof batch>('batch', {
+    const result = await wf.executeChild<(input: BatchInput) => Promise<RoundResult>>('batch', {
       workflowId: batchWorkflowId({ cluster: mandate.cluster, epoch: mandate.epoch, round, step: index, number }),
       args: [{ step: batchStep, mandate, lanes: Math.max(1, Math.floor(lanes / parallelBatches)) }],
       staticSummary: inMarkdown`${describeStep(batchStep)}`,

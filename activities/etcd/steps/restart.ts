@@ -1,21 +1,21 @@
-import { etcdDataDirectory, isSettledSpec } from '../../../cluster/components/specs/etcd.ts';
 import { imageFromSpecLabel } from '../../../cluster/components/image-from-label.ts';
+import { etcdDataDirectory, isSettledSpec } from '../../../cluster/components/specs/etcd.ts';
 import type { Declaration } from '../../../cluster/declaration/declaration.ts';
 import { isControlPlane } from '../../../cluster/declaration/nodes.ts';
-import { mayRestartMember } from '../../../cluster/etcd/restarts.ts';
 import { CkeError } from '../../../cluster/errors.ts';
 import { mayStartVoter } from '../../../cluster/etcd/directory.ts';
 import { leaderOf, type ObservedEtcd } from '../../../cluster/etcd/quorum.ts';
 import { nextLeader } from '../../../cluster/etcd/restart.ts';
+import { mayRestartMember } from '../../../cluster/etcd/restarts.ts';
 import type { EtcdObservation, Membership } from '../../../cluster/observation.ts';
 import type { NodeMandate } from '../../../cluster/reconcile/mandates.ts';
-import type { InspectedContainer } from '../../nodes/docker/docker.ts';
 import { readLabels } from '../../components/container-labels.ts';
 import { containerGoneError, replaceContainer } from '../../components/containers.ts';
+import type { InspectedContainer } from '../../nodes/docker/container-calls.ts';
+import type { LimitedNodeAccess } from '../../nodes/node-lookup.ts';
 import { etcdAccessOf, observeEtcdUntilAllowed, type EtcdDeps } from './access.ts';
 import { staleMembershipError } from './bootstrap.ts';
 import { requireReadableData } from './data.ts';
-import type { LimitedNodeAccess } from '../../nodes/node-lookup.ts';
 
 /** If the member on this node is the leader, transfers leadership to another member that is in sync (I-08). */
 export async function moveLeaderAway(deps: EtcdDeps, mandate: NodeMandate): Promise<void> {

@@ -1,15 +1,47 @@
 import type { Readable } from 'node:stream';
 import type Docker from 'dockerode';
 import { z } from 'zod';
+import type { ContainerObservation } from '../../../cluster/observation.ts';
 import { readAnswer } from '../../answer.ts';
+import { imageMissing } from '../node-errors.ts';
 import { readContainerList } from './container-list.ts';
 import { rotatedLog } from './container-request.ts';
 import { secondsSinceExit, containerExitCode, containerStateOf, upSeconds } from './container-status.ts';
-import type { InspectedContainer, ListedContainer } from './docker.ts';
 import { dockerRefused } from './engine.ts';
 import type { Engine } from './engine.ts';
 import { logLines } from './log-frames.ts';
-import { imageMissing } from '../node-errors.ts';
+
+export type ContainerState = ContainerObservation['state'];
+
+/** The details of one container. */
+export interface InspectedContainer {
+  id: string;
+  name: string;
+  image: string;
+  labels: Record<string, string>;
+  state: ContainerState;
+  /** Start time in RFC 3339 format. Absent if the container was never started. */
+  startedAt?: string;
+  exitCode: number;
+  /** Restarts by Docker's restart policy since the container was created. */
+  restarts: number;
+  /** Docker's error message if the container could not be started. */
+  startFailure?: string;
+}
+
+/** An entry of Docker's container list. One request returns the entries for all of our containers on a node. */
+export interface ListedContainer {
+  id: string;
+  name: string;
+  image: string;
+  labels: Record<string, string>;
+  state: ContainerState;
+  /** Seconds since the container started, only as precise as Docker's status text (`Up 3 minutes`). 0 if it is not running. */
+  upSeconds: number;
+  exitCode?: number;
+  /** Seconds since the container exited, only as precise as Docker's status text. */
+  exitedSecondsAgo?: number;
+}
 
 /** Lists this program's containers, selected by name. Every function in this file can throw the CkeErrors listed at `NodeDocker`. */
 export async function listContainers(engine: Engine): Promise<ListedContainer[]> {

@@ -1,5 +1,7 @@
 import type { ContainerSpec } from '../../../cluster/components/spec.ts';
-import type { ContainerObservation } from '../../../cluster/observation.ts';
+import { failFastAfterFailures } from '../fail-fast.ts';
+import { dockerFacts } from '../needs/docker-facts.ts';
+import type { DockerFacts } from '../needs/docker-facts.ts';
 import {
   createContainer,
   inspectContainer,
@@ -9,47 +11,13 @@ import {
   startContainer,
   stopContainer,
 } from './container-calls.ts';
+import type { InspectedContainer, ListedContainer } from './container-calls.ts';
 import { followEvents } from './container-events.ts';
 import type { FollowEventsOptions } from './container-events.ts';
 import { containerRequest } from './container-request.ts';
-import { dockerFacts } from '../needs/docker-facts.ts';
-import type { DockerFacts } from '../needs/docker-facts.ts';
 import type { Engine } from './engine.ts';
 import { hasImage, listImages, pullImage, removeImage } from './image-calls.ts';
 import type { NodeImage, PullOptions } from './image-calls.ts';
-import { failFastAfterFailures } from '../fail-fast.ts';
-
-export type ContainerState = ContainerObservation['state'];
-
-/** An entry of Docker's container list. One request returns the entries for all of our containers on a node. */
-export interface ListedContainer {
-  id: string;
-  name: string;
-  image: string;
-  labels: Record<string, string>;
-  state: ContainerState;
-  /** Seconds since the container started, only as precise as Docker's status text (`Up 3 minutes`). 0 if it is not running. */
-  upSeconds: number;
-  exitCode?: number;
-  /** Seconds since the container exited, only as precise as Docker's status text. */
-  exitedSecondsAgo?: number;
-}
-
-/** The details of one container. */
-export interface InspectedContainer {
-  id: string;
-  name: string;
-  image: string;
-  labels: Record<string, string>;
-  state: ContainerState;
-  /** Start time in RFC 3339 format. Absent if the container was never started. */
-  startedAt?: string;
-  exitCode: number;
-  /** Restarts by Docker's restart policy since the container was created. */
-  restarts: number;
-  /** Docker's error message if the container could not be started. */
-  startFailure?: string;
-}
 
 export interface CreateContainer {
   name: string;

@@ -1,9 +1,9 @@
-import { controlPlanes } from '../../../cluster/declaration/nodes.ts';
 import type { Component } from '../../../cluster/components/component.ts';
-import { etcdNodes } from '../../../cluster/etcd/etcd-nodes.ts';
-import { departedNodes } from '../../../cluster/declaration/enrolled.ts';
 import type { Declaration, NodeDeclaration } from '../../../cluster/declaration/declaration.ts';
+import { departedNodes } from '../../../cluster/declaration/enrolled.ts';
+import { controlPlanes } from '../../../cluster/declaration/nodes.ts';
 import { kubernetesMinorFacts } from '../../../cluster/declaration/versions/minors.ts';
+import { etcdNodes } from '../../../cluster/etcd/etcd-nodes.ts';
 import type {
   ClusterRecords,
   EtcdObservation,
@@ -12,14 +12,14 @@ import type {
   NodeObservation,
   Observation,
 } from '../../../cluster/observation.ts';
-import { knownMembersOf } from '../../etcd/observe.ts';
-import { mapWithConcurrency } from '../../concurrency.ts';
-import type { ListedContainer } from '../../nodes/docker/docker.ts';
 import { probeComponent } from '../../components/probe.ts';
+import { mapWithConcurrency } from '../../concurrency.ts';
+import { knownMembersOf } from '../../etcd/observe.ts';
+import type { ListedContainer } from '../../nodes/docker/container-calls.ts';
 import { nodeTarget } from '../../nodes/target.ts';
 import type { ObserveDeps } from './deps.ts';
-import { observeResources } from './observe-resources.ts';
 import { observeNode, assumeHealthySeconds, type NodeToObserve } from './observe-node.ts';
+import { observeResources } from './observe-resources.ts';
 import type { NodeQueryPolicy } from './quiet-nodes.ts';
 
 /** Maximum number of nodes that are observed concurrently. */

@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
-import { cniProgramDirectory } from '../../../cluster/components/specs/cni.ts';
-import { etcdDataDirectory, etcdDataRoot } from '../../../cluster/components/specs/etcd.ts';
-import { components, type Component } from '../../../cluster/components/component.ts';
-import type { Declaration, NodeDeclaration } from '../../../cluster/declaration/declaration.ts';
 import type { Authority } from '../../../cluster/certificates/certificate.ts';
+import { components, type Component } from '../../../cluster/components/component.ts';
 import { parseSpec } from '../../../cluster/components/drift.ts';
 import { crashLoopRestarts } from '../../../cluster/components/rollout/placement.ts';
+import { cniProgramDirectory } from '../../../cluster/components/specs/cni.ts';
+import { etcdDataDirectory, etcdDataRoot } from '../../../cluster/components/specs/etcd.ts';
+import type { Declaration, NodeDeclaration } from '../../../cluster/declaration/declaration.ts';
 import { CkeError } from '../../../cluster/errors.ts';
 import type {
   ClusterRecords,
@@ -15,9 +15,10 @@ import type {
   ObservedNode,
 } from '../../../cluster/observation.ts';
 import { readLabels } from '../../components/container-labels.ts';
-import type { ListedContainer, NodeDocker } from '../../nodes/docker/docker.ts';
-import type { NodeFiles } from '../../nodes/files/files.ts';
+import type { ListedContainer } from '../../nodes/docker/container-calls.ts';
 import { fileContainerName } from '../../nodes/docker/container-names.ts';
+import type { NodeDocker } from '../../nodes/docker/docker.ts';
+import type { NodeFiles } from '../../nodes/files/files.ts';
 import { damagedExitCode } from '../../nodes/files/publish-script.ts';
 import { explainDamage } from './damage.ts';
 

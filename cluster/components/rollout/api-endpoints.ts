@@ -1,9 +1,10 @@
 import { controlPlanes } from '../../declaration/nodes.ts';
 import { isOutOfService } from '../../maintenance/out-of-service.ts';
+import type { Facts } from '../../reconcile/facts.ts';
 import type { Step } from '../../reconcile/step.ts';
-import type { Facts, Placement } from '../../reconcile/facts.ts';
-import { conditionOf, isRunning } from './placement.ts';
 import { endpointsChangeText, endpointsIn, sameEndpoints } from '../../resources/endpoint-slice.ts';
+import { conditionOf, isRunning } from './placement.ts';
+import type { Placement } from './placement.ts';
 
 /** Whether clients inside the cluster may be sent to this API server now. */
 export function isReadyEndpoint({ observation }: Facts, { node }: Pick<Placement, 'node'>): boolean {

@@ -1,14 +1,9 @@
-import { componentInfo } from '../component.ts';
-import { controlPlanes } from '../../declaration/nodes.ts';
-import { versionOfImage } from '../../declaration/image-reference.ts';
-import { minorOf, parseVersion, type Version } from '../../declaration/versions/versions.ts';
-import type { Step } from '../../reconcile/step.ts';
-import { kubernetesNode } from '../../view.ts';
 import { lacksApproval } from '../../approvals/decide-approvals.ts';
-import { combineBlocks, type Block, type Blocks } from '../../reconcile/blocks.ts';
-import { isAnyControlPlanePausedOrOff } from '../../reconcile/leases.ts';
+import { versionOfImage } from '../../declaration/image-reference.ts';
+import { controlPlanes } from '../../declaration/nodes.ts';
+import { minorOf, parseVersion, type Version } from '../../declaration/versions/versions.ts';
 import { excludedFromKeyChange } from '../../encryption/decide-encryption.ts';
-import { mayOtherApiServersBeReady, endpointSteps, isReadyEndpoint } from './api-endpoints.ts';
+import { combineBlocks, type Block, type Blocks } from '../../reconcile/blocks.ts';
 import {
   combine,
   imageOf,
@@ -18,12 +13,11 @@ import {
   type Contribution,
   type Facts,
   type PlanningRule,
-  type Placement,
   type Reason,
 } from '../../reconcile/facts.ts';
-import { hasWantedSpec, targetForRunStep } from './placement.ts';
-import { delayFailingApiServers } from './recovering-api-servers.ts';
-import { holdBackIf, holdBack, rollOut } from './rollout.ts';
+import { isAnyControlPlanePausedOrOff } from '../../reconcile/leases.ts';
+import type { Step } from '../../reconcile/step.ts';
+import { apiServerDowngradeBlocker } from '../../upgrades/api-server-downgrade.ts';
 import {
   hasMinorOf,
   isOlderMinor,
@@ -31,7 +25,13 @@ import {
   upgradedAfterApiServers,
   whySkewTooLarge,
 } from '../../upgrades/version-skew.ts';
-import { apiServerDowngradeBlocker } from '../../upgrades/api-server-downgrade.ts';
+import { kubernetesNode } from '../../view.ts';
+import { componentInfo } from '../component.ts';
+import { mayOtherApiServersBeReady, endpointSteps, isReadyEndpoint } from './api-endpoints.ts';
+import { hasWantedSpec, targetForRunStep } from './placement.ts';
+import type { Placement } from './placement.ts';
+import { delayFailingApiServers } from './recovering-api-servers.ts';
+import { holdBackIf, holdBack, rollOut } from './rollout.ts';
 
 /**
  * Starts all missing API servers at once. Replaces failing API servers one at a time, unless a rule in `blocks.recovery` forbids it.

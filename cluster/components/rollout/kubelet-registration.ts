@@ -1,8 +1,9 @@
+import { nothing, type Contribution, type Facts } from '../../reconcile/facts.ts';
+import { secondsBetween } from '../../reconcile/seconds-between.ts';
 import type { ContainerTarget } from '../../reconcile/step-base.ts';
 import { kubernetesNode } from '../../view.ts';
-import { nothing, type Contribution, type Facts, type Placement } from '../../reconcile/facts.ts';
 import { hasWantedSpec } from './placement.ts';
-import { secondsBetween } from '../../reconcile/seconds-between.ts';
+import type { Placement } from './placement.ts';
 
 /** Seconds that a kubelet may take to register its node after it starts. */
 const registrationSeconds = 60;

@@ -1,16 +1,17 @@
-import { shouldRunComponent } from '../component-spec.ts';
 import { controlPlanes } from '../../declaration/nodes.ts';
 import { optionsOf } from '../../declaration/pools.ts';
-import { memoByIdentity } from '../../memo.ts';
-import { someApiServerServes } from './api-servers.ts';
-import { combineBlocks, rolloutLimitsOf, type Block, type Blocks } from '../../reconcile/blocks.ts';
 import { markBootTaintsFirst } from '../../maintenance/boot-taints.ts';
-import { combine, nothing, placements, type Facts, type PlanningRule, type Placement } from '../../reconcile/facts.ts';
-import { kubeletRegistration } from './kubelet-registration.ts';
+import { memoByIdentity } from '../../memo.ts';
+import { combineBlocks, rolloutLimitsOf, type Block, type Blocks } from '../../reconcile/blocks.ts';
+import { combine, nothing, placements, type Facts, type PlanningRule } from '../../reconcile/facts.ts';
+import { apiServerDowngradeBlocker } from '../../upgrades/api-server-downgrade.ts';
 import { upgradeDrains } from '../../upgrades/upgrade-drains.ts';
+import { shouldRunComponent } from '../component-spec.ts';
+import { someApiServerServes } from './api-servers.ts';
+import { kubeletRegistration } from './kubelet-registration.ts';
+import type { Placement } from './placement.ts';
 import { rollOutByPool } from './pool-rollout.ts';
 import { rollOut } from './rollout.ts';
-import { apiServerDowngradeBlocker } from '../../upgrades/api-server-downgrade.ts';
 
 /** Holds back the components that need an API server until one API server is healthy. */
 export const waitForFirstApiServer: PlanningRule = (facts) => {

@@ -1,6 +1,27 @@
-import type { ContainerTarget } from '../../reconcile/step-base.ts';
+import type { NodeDeclaration } from '../../declaration/declaration.ts';
 import type { ContainerObservation } from '../../observation.ts';
-import type { Placement } from '../../reconcile/facts.ts';
+import type { ContainerTarget } from '../../reconcile/step-base.ts';
+import type { SetAside } from '../../reconcile/step.ts';
+import type { Component } from '../component.ts';
+
+/** A component on one node: its container, and how the container differs from the wanted spec. */
+export interface Placement {
+  node: NodeDeclaration;
+  component: Component;
+  container: ContainerObservation | undefined;
+  condition: Condition;
+  /** Why the container must be recreated, e.g. a changed field as "from → to". Undefined if it is up to date or does not exist. */
+  drift: string | undefined;
+  /**
+   * Why the component's files have to be reinstalled without a restart. Either files are damaged, or certificates are due for renewal and
+   * the component can reload them while it runs.
+   */
+  renewal?: string;
+  /** Whether a person has paused the node, so that no step runs on it. */
+  isPaused: boolean;
+  /** The step that was set aside: it has failed for this component in this operation. */
+  failedStep: SetAside | undefined;
+}
 
 /** A node together with the container that one component has on that node. */
 export type NodeContainer = Pick<Placement, 'node' | 'container'>;

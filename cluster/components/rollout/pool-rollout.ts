@@ -1,7 +1,8 @@
 import { canonicalJson } from '../../canonical.ts';
 import type { Declaration, NodeDeclaration } from '../../declaration/declaration.ts';
 import { optionsOf } from '../../declaration/pools.ts';
-import { combine, type Contribution, type Placement } from '../../reconcile/facts.ts';
+import { combine, type Contribution } from '../../reconcile/facts.ts';
+import type { Placement } from './placement.ts';
 import { isOutdated, rollOut, type RolloutLimits } from './rollout.ts';
 
 type WithPools = Pick<Declaration, 'options' | 'pools'>;

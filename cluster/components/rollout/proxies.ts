@@ -1,6 +1,4 @@
-import { componentsOf } from '../component-spec.ts';
 import { controlPlanes, workerNodesOf } from '../../declaration/nodes.ts';
-import { apiServerPlacements, someApiServerServes } from './api-servers.ts';
 import { rolloutLimitsOf, type Block, type Blocks } from '../../reconcile/blocks.ts';
 import {
   combine,
@@ -10,9 +8,10 @@ import {
   type Facts,
   type PlanningRule,
   type Reason,
-  type Placement,
 } from '../../reconcile/facts.ts';
-import { conditionOf, isRunning, mayRecover } from './placement.ts';
+import { componentsOf } from '../component-spec.ts';
+import { apiServerPlacements, someApiServerServes } from './api-servers.ts';
+import { conditionOf, isRunning, mayRecover, type Placement } from './placement.ts';
 import { rollOut } from './rollout.ts';
 
 /** Rolls out rivers to every node. */

@@ -1,13 +1,7 @@
 import type { Block } from '../../reconcile/blocks.ts';
-import {
-  placements,
-  type Facts,
-  type FoundWait,
-  type HeldWork,
-  type Placement,
-  type Reason,
-} from '../../reconcile/facts.ts';
+import { placements, type Facts, type FoundWait, type HeldWork, type Reason } from '../../reconcile/facts.ts';
 import { mayRecover } from './placement.ts';
+import type { Placement } from './placement.ts';
 import { holdBack } from './rollout.ts';
 import { whyNotWithdrawn } from './withdrawal.ts';
 

@@ -1,15 +1,13 @@
-import type { RunComponent, StartComponent } from '../component-steps.ts';
-import type { Step } from '../../reconcile/step.ts';
 import {
   nothing,
   type Contribution,
   type FoundBlocker,
   type FoundWait,
   type HeldWork,
-  type Placement,
   type Reason,
-  type SetAside,
 } from '../../reconcile/facts.ts';
+import type { Step, SetAside } from '../../reconcile/step.ts';
+import type { RunComponent, StartComponent } from '../component-steps.ts';
 import {
   hasWantedSpec,
   healthQuote,
@@ -21,6 +19,7 @@ import {
   describeContainerHealth,
   targetForStartStep,
 } from './placement.ts';
+import type { Placement } from './placement.ts';
 
 export interface RolloutLimits {
   /** How many running containers may be replaced at the same time, once the new spec is healthy on one node. */

@@ -1,6 +1,7 @@
 import type { Declaration, NodeDeclaration } from '../../declaration/declaration.ts';
-import { etcdDataRoot, initialCluster, peerUrl, type EtcdMembershipSpec } from './etcd.ts';
+import type { EtcdMembershipSpec } from '../definition.ts';
 import type { ContainerSpec } from '../spec.ts';
+import { etcdDataRoot, initialCluster, peerUrl } from './etcd.ts';
 
 /** Name of the container that creates a data directory from a snapshot; it is removed once it has exited. */
 export const etcdRestoreName = 'cke-etcd-restore';

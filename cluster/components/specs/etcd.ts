@@ -1,26 +1,9 @@
 import { certificateRequest } from '../../certificates/catalogue.ts';
 import type { Declaration, NodeDeclaration } from '../../declaration/declaration.ts';
 import { fileRootMount } from '../container.ts';
-import type { ComponentDefinition } from '../definition.ts';
+import type { ComponentDefinition, EtcdMembershipSpec } from '../definition.ts';
 import { wildcardAddress, endpoint, ports } from '../endpoint.ts';
 import { authorityFile, certificatePair } from '../files.ts';
-
-/**
- * How an etcd member is started (W-04 to W-06). At the `first` start, the member has an empty data directory, and joins or bootstraps a
- * cluster. Every later start is `settled`: the member uses its existing data, and fails if the data directory is empty.
- */
-export type EtcdMembershipSpec =
-  | { start: 'settled'; directory: string }
-  | {
-      start: 'first';
-      directory: string;
-      /** The value of `--initial-cluster-token`. */
-      token: string;
-      /** The value of `--initial-cluster-state`. */
-      cluster: 'new' | 'existing';
-      /** All members of the initial cluster, this one included. */
-      members: { name: string; address: string }[];
-    };
 
 /** The host directory that contains all etcd data directories of a node. */
 export function etcdDataRoot({ options }: Pick<Declaration, 'options'>): string {

@@ -2,8 +2,8 @@ import { defaultsOf, newestDefaultsGeneration } from '../defaults.ts';
 import { parseImageReference, mirrored } from '../image-reference.ts';
 import { defaultImages, imageNames } from '../images.ts';
 import type { ImageName, Images } from '../images.ts';
-import type { PodNetwork } from '../pod-network.ts';
 import type { Finding } from '../problems/problem.ts';
+import type { PodNetwork } from '../schema/schema.ts';
 import { minorOf, parseVersion } from '../versions/versions.ts';
 
 export type ImageSettings = { registry_mirror?: string; require_digests: boolean } & Partial<Record<ImageName, string>>;

@@ -1,5 +1,3 @@
-import type { PathStep } from '../problems/problem.ts';
-
 /** Patterns of well-known secrets, with their names. Regex quantifiers are bounded, to keep the search of a 2 MiB text fast. */
 const knownSecretPatterns: { name: string; pattern: RegExp }[] = [
   { name: 'a private key', pattern: /-----BEGIN [A-Z0-9 ]{0,40}PRIVATE KEY/ },
@@ -44,7 +42,7 @@ export function isSecretName(name: string): boolean {
 /**
  * The kind of secret that a text contains; undefined if it contains none. A secret is recognised by a known pattern or by its randomness.
  */
-export function kindOfSecretIn(text: string, fieldPath: readonly PathStep[] = []): string | undefined {
+export function kindOfSecretIn(text: string, fieldPath: readonly PropertyKey[] = []): string | undefined {
   const known = knownSecretPatterns.find(({ pattern }) => pattern.test(text));
   if (known !== undefined) return known.name;
   if (fieldPath.some((step) => typeof step === 'string' && publicNames.has(step))) return undefined;
@@ -56,7 +54,7 @@ export function kindOfSecretIn(text: string, fieldPath: readonly PathStep[] = []
 }
 
 /** Whether a value must not be printed: it is a secret, or the name of its field suggests a secret. */
-export function looksSecret(value: unknown, fieldPath: readonly PathStep[] = []): boolean {
+export function looksSecret(value: unknown, fieldPath: readonly PropertyKey[] = []): boolean {
   const name = fieldPath.findLast((step) => typeof step === 'string');
   if (typeof name === 'string' && isSecretName(name)) return true;
   return typeof value === 'string' && kindOfSecretIn(value, fieldPath) !== undefined;

@@ -3,10 +3,10 @@ import { clusterDomain } from '../cluster-addresses.ts';
 import type { Declaration } from '../declaration.ts';
 import { parseImageReference, versionOfImage } from '../image-reference.ts';
 import { controlPlanes, nodeAt, nodeNamed } from '../nodes.ts';
-import { networkChangeProblems } from '../pod-network.ts';
 import { problemAt } from '../problems/problem.ts';
 import type { PathStep, Problem } from '../problems/problem.ts';
 import { compareVersions, minorOf, parseVersion } from '../versions/versions.ts';
+import { networkChangeProblems } from './pod-network-rules.ts';
 
 /**
  * Checks a change using only the two declarations (D-04, D-06, D-09); rules that need the running cluster are in `cluster/decide/`.

@@ -1,6 +1,5 @@
-import type { PathFinding } from '../schema/field.ts';
 import { isMapping } from '../mapping.ts';
-import type { CniConfFile } from '../service-options.ts';
+import type { PathFinding } from '../schema/field.ts';
 
 /** Placeholder for the node's pod CIDR. */
 export const POD_CIDR_PLACEHOLDER = '$POD_CIDR';
@@ -9,7 +8,7 @@ export const POD_CIDR_PLACEHOLDER = '$POD_CIDR';
  * Reports why libcni would refuse the file: invalid JSON, an invalid name, or a missing plug-in type. A `.conflist` file holds a list of
  * plug-ins. Any other file holds a single plug-in.
  */
-export function cniConfFindings({ name, content }: CniConfFile): PathFinding[] {
+export function cniConfFindings({ name, content }: { name: string; content: string }): PathFinding[] {
   const parsed = parseJson(content);
   if (parsed === undefined) return [invalidCniConf('the content is not a JSON object')];
   const typeReason = name.endsWith('.conflist') ? pluginListReason(parsed) : pluginReason(parsed);

@@ -1,34 +1,14 @@
+import type { RawNode } from '../declaration.ts';
+import type { Problem } from '../problems/problem.ts';
+import { declarationSchema } from '../schema/schema.ts';
+import type { DeclarationInput } from '../schema/schema.ts';
 import { nodeIdentityProblems } from './identity-rules.ts';
 import { imageProblems } from './image-rules.ts';
 import { networkProblems } from './network-rules.ts';
-import { podNetworkProblems } from '../pod-network.ts';
+import { podNetworkProblems } from './pod-network-rules.ts';
 import { poolProblems } from './pool-rules.ts';
-import type { Problem } from '../problems/problem.ts';
 import { removedEtcdFlags } from './removed-etcd-flags.ts';
-import { declarationSchema } from '../schema/schema.ts';
-import type { DeclarationInput } from '../schema/schema.ts';
 import { unsupportedSettingProblems } from './unsupported-settings.ts';
-
-/** The valid fields of a document, and its nodes as they were written. */
-export interface DeclarationParts {
-  fields: Partial<DeclarationInput>;
-  /** Names of all top-level fields, including invalid fields. */
-  declaredFields: string[];
-  nodes: RawNode[];
-  /** Names of all pools, including invalid pools. */
-  poolNames: string[];
-}
-
-/** A node as written: any field may be invalid. */
-export interface RawNode {
-  index: number;
-  address: string | undefined;
-  hostname: string | undefined;
-  hostKey: string | undefined;
-  pool: string | undefined;
-  /** `unclear` if `control_plane` is not a boolean. */
-  controlPlane: boolean | 'unclear';
-}
 
 /**
  * Checks the rules that involve several fields. The valid fields are checked even if other fields are invalid, so that all problems are

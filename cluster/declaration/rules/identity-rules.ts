@@ -1,8 +1,8 @@
 import { judgeClusterSize } from '../../etcd/membership/declared-size.ts';
-import { canonicalAddress } from './address-rules.ts';
-import type { DeclarationParts, RawNode } from './cross-rules.ts';
+import type { DeclarationParts, RawNode } from '../declaration.ts';
 import { problemAt } from '../problems/problem.ts';
 import type { Problem } from '../problems/problem.ts';
+import { canonicalAddress } from './address-rules.ts';
 
 /** Each machine is declared once, and the number of control planes is 1, 3, 5 or 7 (D-01, D-02). */
 export function nodeIdentityProblems({ nodes, fields }: DeclarationParts): Problem[] {

@@ -1,8 +1,8 @@
-import type { DeclarationParts } from './cross-rules.ts';
+import type { DeclarationParts } from '../declaration.ts';
 import { imageNames } from '../images.ts';
+import { resolveImages, resolvedImageFinding } from '../parse/resolved-images.ts';
 import { problemAt } from '../problems/problem.ts';
 import type { Problem } from '../problems/problem.ts';
-import { resolveImages, resolvedImageFinding } from '../parse/resolved-images.ts';
 
 /** Checks that images match the declared Kubernetes version, and have a digest if `require_digests` is set. Rule D-09. */
 export function imageProblems({

@@ -1,11 +1,11 @@
-import type { DeclarationParts } from './cross-rules.ts';
-import { POD_CIDR_PLACEHOLDER } from './cni-conf.ts';
+import type { DeclarationParts } from '../declaration.ts';
 import { booleanFlag, flagOf } from '../extra-args.ts';
 import type { Pool } from '../pools.ts';
 import { problemAt, redactedValueText } from '../problems/problem.ts';
 import type { Finding, PathStep, Problem } from '../problems/problem.ts';
 import { addressNumber, parseSubnet, subnetContains, subnetsOverlap, subnetSize, nthAddress } from '../subnet.ts';
 import type { Subnet } from '../subnet.ts';
+import { POD_CIDR_PLACEHOLDER } from './cni-conf.ts';
 
 interface Networks {
   service: Subnet | undefined;

@@ -1,5 +1,4 @@
-import type { DeclarationParts } from './cross-rules.ts';
-import type { Declaration } from '../declaration.ts';
+import type { Declaration, DeclarationParts } from '../declaration.ts';
 import { problemAt } from '../problems/problem.ts';
 import type { Problem } from '../problems/problem.ts';
 import { closestName } from '../problems/suggestion.ts';

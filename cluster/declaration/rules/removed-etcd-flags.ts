@@ -1,10 +1,10 @@
-import type { DeclarationParts } from './cross-rules.ts';
-import { etcdMinors } from '../versions/etcd-minors.ts';
+import type { DeclarationParts } from '../declaration.ts';
 import { flagOf } from '../extra-args.ts';
 import { versionOfImage } from '../image-reference.ts';
+import { resolveImages } from '../parse/resolved-images.ts';
 import { problemAt } from '../problems/problem.ts';
 import type { Problem } from '../problems/problem.ts';
-import { resolveImages } from '../parse/resolved-images.ts';
+import { etcdMinors } from '../versions/etcd-minors.ts';
 import { minorsUpTo } from '../versions/versions.ts';
 
 /** Reports flags that the declared etcd version no longer has. With such a flag, the members would crash one after another (D-11). */

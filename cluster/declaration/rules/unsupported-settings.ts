@@ -1,11 +1,11 @@
-import { admissionFlags, requiredAdmissionPlugins } from '../versions/admission-plugins.ts';
-import type { DeclarationParts } from './cross-rules.ts';
+import type { DeclarationParts } from '../declaration.ts';
 import { flagOf } from '../extra-args.ts';
-import { minors, type Minor } from '../versions/minors.ts';
 import { problemAt } from '../problems/problem.ts';
 import type { Finding, PathStep, Problem } from '../problems/problem.ts';
-import type { ConfigDocument } from '../service-options.ts';
 import { closestName } from '../problems/suggestion.ts';
+import type { ConfigDocument } from '../service-options.ts';
+import { admissionFlags, requiredAdmissionPlugins } from '../versions/admission-plugins.ts';
+import { minors, type Minor } from '../versions/minors.ts';
 import { minorsUpTo, parseVersion } from '../versions/versions.ts';
 
 /** The components that accept Kubernetes feature gates. */

@@ -2,16 +2,16 @@ import { isRetiredAddon } from '../addons.ts';
 import type { Declaration } from '../declaration.ts';
 import { defaultsOf } from '../defaults.ts';
 import { flagOf } from '../extra-args.ts';
-import { kubeletSections } from './network-rules.ts';
-import { constraintsSchema } from '../schema/operations-schema.ts';
-import { networkAddonWarnings } from '../pod-network.ts';
-import { emptyPoolWarnings } from './pool-rules.ts';
 import { poolOf } from '../pools.ts';
 import type { Pool } from '../pools.ts';
 import { problemAt } from '../problems/problem.ts';
 import type { PathStep, Problem } from '../problems/problem.ts';
+import { constraintsSchema } from '../schema/operations-schema.ts';
 import type { ConfigDocument } from '../service-options.ts';
 import { parseSubnet, subnetContains } from '../subnet.ts';
+import { kubeletSections } from './network-rules.ts';
+import { networkAddonWarnings } from './pod-network-rules.ts';
+import { emptyPoolWarnings } from './pool-rules.ts';
 import { untestedVersionWarnings } from './version-rules.ts';
 
 /** Warns about settings that are accepted, but are probably not what the user means. */

@@ -1,9 +1,15 @@
 import { z } from 'zod';
-import { resolverAddressFinding, subnetFinding } from '../rules/address-rules.ts';
-import { addonsSchema } from './addons-schema.ts';
 import { newestDefaultsGeneration } from '../defaults.ts';
+import { isDnsLabel, qualifiedNameFinding } from '../kubernetes-names.ts';
+import type { Finding } from '../problems/problem.ts';
+import { resolverAddressFinding, subnetFinding } from '../rules/address-rules.ts';
+import { defaultKubernetesVersion, newestMinor, supportedMinors } from '../versions/minors.ts';
+import { parseVersion } from '../versions/versions.ts';
+import { addonsSchema } from './addons-schema.ts';
 import { withRule, strict, intBetween } from './field.ts';
 import { imagesSchema, privateRegistriesSchema } from './image-schema.ts';
+import { rebootSchema, repairSchema, trustedRestMappings } from './maintenance-schema.ts';
+import { MAX_NODES, nodeSchema } from './node-schema.ts';
 import {
   approvalsSchema,
   caRotationSchema,
@@ -16,15 +22,13 @@ import {
   sshSchema,
   updateStrategySchema,
 } from './operations-schema.ts';
-import { isDnsLabel, qualifiedNameFinding } from '../kubernetes-names.ts';
-import { rebootSchema, repairSchema, trustedRestMappings } from './maintenance-schema.ts';
-import { MAX_NODES, nodeSchema } from './node-schema.ts';
 import { optionsSchema } from './options-schema.ts';
-import { podNetworks } from '../pod-network.ts';
 import { poolsSchema } from './pool-schema.ts';
-import type { Finding } from '../problems/problem.ts';
-import { defaultKubernetesVersion, newestMinor, supportedMinors } from '../versions/minors.ts';
-import { parseVersion } from '../versions/versions.ts';
+
+/** The values of `network`. With `none`, the user provides the pod network. */
+export const podNetworks = ['flannel', 'calico', 'none'] as const;
+
+export type PodNetwork = (typeof podNetworks)[number];
 
 export const schemaVersions = ['cke/v1'] as const;
 

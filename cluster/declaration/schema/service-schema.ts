@@ -1,11 +1,10 @@
 import { z } from 'zod';
-import { environmentNameFinding, environmentValueFinding } from '../rules/environment.ts';
 import { electionFinding, extraArgFinding, repeatedFlags } from '../extra-args.ts';
-import { withRule, withPathRule, strict } from './field.ts';
-import type { PathFinding } from './field.ts';
+import { environmentNameFinding, environmentValueFinding } from '../rules/environment.ts';
 import { mountDestinationFinding, mountSourceFinding } from '../rules/mounts.ts';
 import type { ServiceName } from '../rules/service-flags.ts';
-import type { Mount } from '../service-options.ts';
+import { withRule, withPathRule, strict } from './field.ts';
+import type { PathFinding } from './field.ts';
 
 /** Schemas of `extra_args`, `extra_binds` and `extra_env`, which every component has. Each schema applies the rules of `component`. */
 export function serviceParams(component: ServiceName) {
@@ -60,7 +59,7 @@ function extraArgsFindings(component: ServiceName, entries: string[]): PathFindi
   return timing === undefined ? repeated : [...repeated, { at: [], finding: timing }];
 }
 
-function duplicateDestinationFindings(mounts: Mount[]): PathFinding[] {
+function duplicateDestinationFindings(mounts: { destination: string }[]): PathFinding[] {
   return mounts.flatMap(({ destination }, index) => {
     const first = mounts.findIndex((mount) => mount.destination === destination);
     if (first === index) return [];

@@ -1,10 +1,11 @@
-import { memberLabel, type ObservedEtcd } from '../quorum.ts';
-import { mayRemoveLearner } from './removal.ts';
-import type { Verdict } from '../verdict.ts';
+import type { Placement } from '../../components/rollout/placement.ts';
 import type { EtcdMember, EtcdRecord } from '../../observation.ts';
-import type { RemovalManner } from './membership-steps.ts';
+import { nothing, type Contribution, type Facts, type Reason } from '../../reconcile/facts.ts';
+import type { RemovalManner } from '../../reconcile/step-activities.ts';
 import type { Step } from '../../reconcile/step.ts';
-import { nothing, type Contribution, type Facts, type Placement, type Reason } from '../../reconcile/facts.ts';
+import { memberLabel, type ObservedEtcd } from '../quorum.ts';
+import type { Verdict } from '../verdict.ts';
+import { mayRemoveLearner } from './removal.ts';
 
 /** Ids of the safety rules (docs/reference/rules.md) that refuse a change only temporarily, usually for a few seconds. */
 const rulesWithTemporaryRefusals = ['I-04', 'I-07', 'I-09'];

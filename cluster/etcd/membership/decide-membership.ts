@@ -1,8 +1,9 @@
+import type { Placement } from '../../components/rollout/placement.ts';
+import { nothing, type Contribution, type Facts } from '../../reconcile/facts.ts';
 import { learnersOf, type ObservedEtcd } from '../quorum.ts';
-import { nothing, type Contribution, type Facts, type Placement } from '../../reconcile/facts.ts';
 import { addMissingMember } from './add.ts';
-import { removeVoterWithLostData, removeFailedUndeclaredVoter } from './failed.ts';
 import type { MembershipContext } from './change.ts';
+import { removeVoterWithLostData, removeFailedUndeclaredVoter } from './failed.ts';
 import { advanceLearner } from './learner.ts';
 import { cleanUpRemovedMembers } from './retire.ts';
 import { removeUndeclaredVoter } from './surplus.ts';

@@ -1,4 +1,4 @@
-import type { EtcdMembershipSpec } from '../../components/specs/etcd.ts';
+import type { EtcdMembershipSpec } from '../../components/definition.ts';
 import type { Declaration, NodeDeclaration } from '../../declaration/declaration.ts';
 import { controlPlanes } from '../../declaration/nodes.ts';
 import type { ClusterRecords, EtcdRecord } from '../../observation.ts';

@@ -1,8 +1,11 @@
+import { isRunning } from '../../components/rollout/placement.ts';
+import type { Placement } from '../../components/rollout/placement.ts';
+import { whyUnproven } from '../../components/rollout/rollout.ts';
 import { isControlPlane, controlPlaneNames } from '../../declaration/nodes.ts';
-import { mayPromote } from './addition.ts';
-import { memberLabel } from '../quorum.ts';
 import type { EtcdMember } from '../../observation.ts';
-import { nothing, usableNode, type Contribution, type Placement } from '../../reconcile/facts.ts';
+import { nothing, usableNode, type Contribution } from '../../reconcile/facts.ts';
+import { memberLabel } from '../quorum.ts';
+import { mayPromote } from './addition.ts';
 import {
   blocked,
   held,
@@ -13,8 +16,6 @@ import {
   wait,
   type MembershipContext,
 } from './change.ts';
-import { isRunning } from '../../components/rollout/placement.ts';
-import { whyUnproven } from '../../components/rollout/rollout.ts';
 
 /** Seconds that a learner may take to catch up before it is removed. */
 const catchUpSeconds = 600;

@@ -1,3 +1,4 @@
+import type { RemovalManner } from '../../reconcile/step-activities.ts';
 import type { StepBase, Target } from '../../reconcile/step-base.ts';
 import { singleUnitStep } from '../../reconcile/step-definition.ts';
 
@@ -30,9 +31,6 @@ export interface PromoteEtcdMember extends StepBase {
   target: Target;
   memberId: string;
 }
-
-/** The kinds of removal; each has its own safety rules (I-08, I-09, I-13). A member that lost its data rejoins as a new member (W-05). */
-export type RemovalManner = 'healthy-voter' | 'failed-voter' | 'lost-data' | 'learner';
 
 /** Removes a member from the member list, by its id. The member's data directory is not touched yet (W-08). */
 export interface RemoveEtcdMember extends StepBase {

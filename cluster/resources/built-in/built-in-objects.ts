@@ -1,21 +1,11 @@
-import type { Declaration } from '../../declaration/declaration.ts';
 import type { KubernetesObject } from '../kubernetes-object.ts';
 import { administratorsBinding } from './administrators.ts';
 import { apiServerAccess } from './api-server-access.ts';
 import { clusterDns } from './cluster-dns.ts';
 import { etcdServiceObject } from './etcd-service.ts';
 import { flannel } from './flannel.ts';
+import type { BuiltInInput } from './labels.ts';
 import { nodeDns } from './node-dns.ts';
-
-/** The input from which the built-in objects are generated. */
-export interface BuiltInInput {
-  declaration: Declaration;
-  /**
-   * Resolvers for names outside of the cluster: `dns_servers`, or the address of `dns_service`. If the list is empty, each node's own
-   * resolvers are used.
-   */
-  upstreams: readonly string[];
-}
 
 /** The objects that every cluster has. Workloads come last, after the objects that they refer to. */
 export function builtInObjects(input: BuiltInInput): KubernetesObject[] {

@@ -1,8 +1,8 @@
 import type { KubernetesObject } from '../kubernetes-object.ts';
-import type { BuiltInInput } from './built-in-objects.ts';
 import { corednsDeployment } from './coredns-deployment.ts';
 import { corefile } from './corefile.ts';
 import { bootstrappingLabels, builtInLabels, corednsSelector, dnsNames } from './labels.ts';
+import type { BuiltInInput } from './labels.ts';
 
 const namespace = 'kube-system';
 const rbac = 'rbac.authorization.k8s.io';

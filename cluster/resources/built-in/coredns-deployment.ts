@@ -1,8 +1,8 @@
 import type { Json } from '../../declaration/service-options.ts';
 import type { KubernetesObject } from '../kubernetes-object.ts';
-import type { BuiltInInput } from './built-in-objects.ts';
 import { corednsPorts } from './corefile.ts';
 import { builtInLabels, corednsSelector, dnsNames } from './labels.ts';
+import type { BuiltInInput } from './labels.ts';
 
 /** UID and GID of the image's unprivileged user. */
 const nonRootId = 65532;

@@ -1,5 +1,5 @@
 import { clusterDomain } from '../../declaration/cluster-addresses.ts';
-import type { BuiltInInput } from './built-in-objects.ts';
+import type { BuiltInInput } from './labels.ts';
 
 /** The ports of CoreDNS. None is below 1024, so CoreDNS needs no privilege to bind them. */
 export const corednsPorts = { dns: 1053, metrics: 9153, health: 8080, ready: 8181 } as const;

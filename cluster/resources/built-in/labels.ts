@@ -1,3 +1,15 @@
+import type { Declaration } from '../../declaration/declaration.ts';
+
+/** The input from which the built-in objects are generated. */
+export interface BuiltInInput {
+  declaration: Declaration;
+  /**
+   * Resolvers for names outside of the cluster: `dns_servers`, or the address of `dns_service`. If the list is empty, each node's own
+   * resolvers are used.
+   */
+  upstreams: readonly string[];
+}
+
 /** Label of every built-in object, so that one list call per kind finds all of them. */
 export const builtInLabels = { 'cke.cybozu.com/built-in': 'true' } as const;
 

@@ -1,8 +1,8 @@
 import type { Declaration } from '../../declaration/declaration.ts';
 import type { Json } from '../../declaration/service-options.ts';
 import type { KubernetesObject } from '../kubernetes-object.ts';
-import type { BuiltInInput } from './built-in-objects.ts';
 import { builtInLabels, dnsNames } from './labels.ts';
+import type { BuiltInInput } from './labels.ts';
 import { unboundConf, unboundPaths } from './unbound-conf.ts';
 import { nodeAddressVariable, reloadUnbound, startUnbound } from './unbound-scripts.ts';
 

@@ -1,5 +1,5 @@
-import type { PodNetwork } from '../../declaration/pod-network.ts';
 import { isMapping } from '../../declaration/mapping.ts';
+import type { PodNetwork } from '../../declaration/schema/schema.ts';
 import { dnsNames, flannelName } from './labels.ts';
 
 /** How many DNS pods are ready, and how many are wanted. */

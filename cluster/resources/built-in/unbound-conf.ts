@@ -1,6 +1,6 @@
 import { clusterDomain } from '../../declaration/cluster-addresses.ts';
 import type { Declaration } from '../../declaration/declaration.ts';
-import type { BuiltInInput } from './built-in-objects.ts';
+import type { BuiltInInput } from './labels.ts';
 
 /** Paths inside the pod. Settings that differ between nodes are written to `own` and `nodeUpstreams` when the pod starts. */
 export const unboundPaths = {

@@ -44,3 +44,10 @@ export function describeResource(key: ResourceKey): string {
   const omitGroup = !group.includes('.') || group.endsWith('.k8s.io');
   return `${omitGroup ? kind : `${kind}.${group}`} ${namespace === undefined ? name : `${namespace}/${name}`}`;
 }
+
+export function resourceListText(keys: ResourceKey[]): string {
+  const [first = ''] = keys;
+  return keys.length === 1
+    ? describeResource(first)
+    : `${keys.length} resources, starting with ${describeResource(first)}`;
+}

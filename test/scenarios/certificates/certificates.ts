@@ -2,10 +2,10 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { parse } from 'yaml';
 import { authorities } from '../../../cluster/certificates/certificate.ts';
 import type { Authority } from '../../../cluster/certificates/certificate.ts';
-import type { LabNode } from '../../../lab/node/lab-node.ts';
-import { fromJson } from '../support/json.ts';
+import type { LabNode } from '../../../lab/node/controls.ts';
 import { decodeBase64 } from '../support/api-client.ts';
 import { cluster, run } from '../support/harness.ts';
+import { fromJson } from '../support/json.ts';
 
 /** A certificate and a key that are stored together on a node. */
 export interface CertificateKeyPair {

@@ -3,15 +3,15 @@ import { join } from 'node:path';
 import type { Document } from 'yaml';
 import { run } from '../../../lab/command.ts';
 import type { ImageChoice } from '../../../lab/images/image-store.ts';
-import type { LabNode } from '../../../lab/node/lab-node.ts';
 import { makeManagerImages } from '../../../lab/manager/images.ts';
+import type { LabNode } from '../../../lab/node/controls.ts';
 import { Progress } from '../../../lab/progress.ts';
 import { serverNames } from '../../../lab/servers/server.ts';
 import { repository } from '../../../lab/state.ts';
 import { runAsCkeUser } from '../../fixtures/person.ts';
 import { writeDeclaration } from '../support/declaration.ts';
-import { fromJson } from '../support/json.ts';
 import { cluster, lab } from '../support/harness.ts';
+import { fromJson } from '../support/json.ts';
 import { startUpstreamDns } from '../support/upstream-dns.ts';
 
 /** A machine of the lab with Docker, the images that docker-compose.yml names, and a checkout in the home of its user. */

@@ -2,8 +2,11 @@ import { env } from 'node:process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { HistoryEntry } from '../../../activities/store/history.ts';
-import type { ClusterSituation } from '../../../client/reconcile/status.ts';
+import type { ClusterSituation } from '../../../client/reconcile/status-text.ts';
+import { checkHistory, tally } from '../../workload/check.ts';
+import { startWorkload, type Workload } from '../../workload/workload.ts';
 import { identityOf, retryingApiClient } from '../support/api-client.ts';
+import { printMeasurement, lab, formatSeconds, until } from '../support/harness.ts';
 import { fromJson } from '../support/json.ts';
 import {
   startBareControlPlanes,
@@ -15,9 +18,6 @@ import {
   type ManagerMachine,
   type VaultKeys,
 } from './manager-machine.ts';
-import { printMeasurement, lab, formatSeconds, until } from '../support/harness.ts';
-import { checkHistory, tally } from '../../workload/check.ts';
-import { startWorkload, type Workload } from '../../workload/workload.ts';
 
 /** 20 minutes, unless `CKE_SOAK_MINUTES` is set. */
 const minutes = Number(env['CKE_SOAK_MINUTES'] ?? 20);

@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { LabNode } from '../../../lab/node/lab-node.ts';
+import type { LabNode } from '../../../lab/node/controls.ts';
+import { runAsCkeUser } from '../../fixtures/person.ts';
+import { shellBlocksOfChapter, applySubstitutions } from '../docs/guide.ts';
 import { containerOn } from '../support/containers.ts';
 import { writeDeclaration } from '../support/declaration.ts';
 import { cluster, lab } from '../support/harness.ts';
 import { startUpstreamDns } from '../support/upstream-dns.ts';
-import { runAsCkeUser } from '../../fixtures/person.ts';
-import { shellBlocksOfChapter, applySubstitutions } from '../docs/guide.ts';
 import {
   untilDoctorPasses,
   buildCluster,

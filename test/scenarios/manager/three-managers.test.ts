@@ -1,14 +1,13 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { LabNode } from '../../../lab/node/lab-node.ts';
 import { makeManagerImages } from '../../../lab/manager/images.ts';
+import type { LabNode } from '../../../lab/node/controls.ts';
 import { Progress } from '../../../lab/progress.ts';
-import program from '../../../package.json' with { type: 'json' };
-import { containerIds, containerOn, changedContainers } from '../support/containers.ts';
-import { addLaptop } from './laptop.ts';
-import { managerMachine, writeEnvFileCommand } from './manager-machine.ts';
-import { cluster, printMeasurement, lab, formatSeconds, until } from '../support/harness.ts';
 import { runAsCkeUser } from '../../fixtures/person.ts';
 import { shellBlocksOfChapter, applySubstitutions, type GuideSubstitution } from '../docs/guide.ts';
+import { containerIds, containerOn, changedContainers } from '../support/containers.ts';
+import { cluster, printMeasurement, lab, formatSeconds, until } from '../support/harness.ts';
+import { addLaptop } from './laptop.ts';
+import { managerMachine, writeEnvFileCommand } from './manager-machine.ts';
 import {
   addMachine,
   untilDoctorPasses,
@@ -26,6 +25,8 @@ import {
   vaultKeys,
   vaultStatus,
 } from './three-machines.ts';
+
+import program from '../../../package.json' with { type: 'json' };
 
 const page = 'three-managers.md';
 const testOptions = { retry: 0, timeout: 1_800_000 };

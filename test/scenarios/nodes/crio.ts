@@ -1,15 +1,16 @@
 import { cpSync, existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { run } from '../../../lab/command.ts';
-import { pauseImage, runcPath } from '../../../lab/node/files.ts';
+import { pauseImage } from '../../../lab/images/images.ts';
+import { runcPath } from '../../../lab/node/files.ts';
 import { runtimeForNodes } from '../../../lab/node/runtime.ts';
 import { Progress } from '../../../lab/progress.ts';
 import { unpackPackages } from '../../../lab/requirements.ts';
 import { cacheDirectory } from '../../../lab/state.ts';
 import { resolveTools } from '../../../lab/toolchain.ts';
 import { lab, until } from '../support/harness.ts';
-import type { Registry } from './registry.ts';
 import { moduleSources } from '../support/sources.ts';
+import type { Registry } from './registry.ts';
 
 export const crioSocket = '/var/run/crio/crio.sock';
 

@@ -1,12 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { beforeAll, describe, expect, test } from 'vitest';
-import type { LabNode } from '../../../lab/node/lab-node.ts';
+import type { LabNode } from '../../../lab/node/controls.ts';
 import { vaultWorkflowId, type DestructionProgress } from '../../../workflows/contracts.ts';
-import { allContainers } from '../support/containers.ts';
-import { withWorkerKills } from '../support/worker-kills.ts';
-import { declaredNames, writeDeclaration } from '../support/declaration.ts';
-import { fromJson } from '../support/json.ts';
 import { prepareKubectl, ensureCluster } from '../support/cluster-setup.ts';
+import { allContainers } from '../support/containers.ts';
+import { declaredNames, writeDeclaration } from '../support/declaration.ts';
 import {
   apply,
   cke,
@@ -18,8 +16,10 @@ import {
   formatSeconds,
   status,
 } from '../support/harness.ts';
-import { hasSchedule } from '../support/temporal-server.ts';
 import { expectClusterIntact } from '../support/intact.ts';
+import { fromJson } from '../support/json.ts';
+import { hasSchedule } from '../support/temporal-server.ts';
+import { withWorkerKills } from '../support/worker-kills.ts';
 
 const managedDirectories = ['/etc/kubernetes', '/etc/etcd', '/etc/rivers', '/etc/cni/net.d'];
 

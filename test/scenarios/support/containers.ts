@@ -1,9 +1,9 @@
 import Docker from 'dockerode';
-import { components } from '../../../cluster/components/component.ts';
 import type { IssuedCertificate } from '../../../cluster/certificates/certificate.ts';
-import type { LabNode } from '../../../lab/node/lab-node.ts';
-import { fromJson } from './json.ts';
+import { components } from '../../../cluster/components/component.ts';
+import type { LabNode } from '../../../lab/node/controls.ts';
 import { lab } from './harness.ts';
+import { fromJson } from './json.ts';
 
 export interface Container {
   readonly node: string;

@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { HistoryEntry } from '../../../activities/store/history.ts';
+import type { ClusterSituation } from '../../../client/reconcile/status-text.ts';
+import type { Plan, OperationReport } from '../../../cluster/plan.ts';
 import type { RunResult } from '../../../lab/command.ts';
 import { openLab } from '../../../lab/lab.ts';
 import type { Lab } from '../../../lab/lab.ts';
 import { Progress } from '../../../lab/progress.ts';
-import type { Plan, OperationReport } from '../../../cluster/plan.ts';
-import type { HistoryEntry } from '../../../activities/store/history.ts';
-import type { ClusterSituation } from '../../../client/reconcile/status.ts';
 import { fromJson } from './json.ts';
 import { inReusedClient } from './reused-client.ts';
 

@@ -1,12 +1,12 @@
 import { expect } from 'vitest';
-import type { LabNode } from '../../../lab/node/lab-node.ts';
+import type { LabNode } from '../../../lab/node/controls.ts';
 import { checkHistory, tally } from '../../workload/check.ts';
 import { checkMembers } from '../../workload/members.ts';
 import { sampleMembers } from '../../workload/sample-members.ts';
 import { startWorkload } from '../../workload/workload.ts';
 import { containerOn } from './containers.ts';
-import { clientCredentials } from './servers.ts';
 import { printMeasurement, lab, formatSeconds } from './harness.ts';
+import { clientCredentials } from './servers.ts';
 
 /** Lets a test mark the nodes that it takes down itself, so that their downtime is not blamed on the manager. */
 export interface DowntimeExcuses {

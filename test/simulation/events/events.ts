@@ -1,13 +1,14 @@
 import { components } from '../../../cluster/components/component.ts';
-import { playApprovalEvent } from './approval-events.ts';
-import { edit, removeBadFlagsEdit } from './edits.ts';
-import { injectFault, restoreHost } from './faults.ts';
 import { powerOn } from '../model/engine.ts';
 import type { FleetShape } from '../model/fleet.ts';
 import { newestDeclaration, logTrace } from '../model/world.ts';
+import { startOperation } from '../operation.ts';
 import { pick } from '../schedules.ts';
-import { crash, finishCall, settle, startOperation, tick, type Simulation } from '../simulation.ts';
+import { crash, finishCall, settle, tick, type Simulation } from '../simulation.ts';
+import { playApprovalEvent } from './approval-events.ts';
+import { edit, removeBadFlagsEdit } from './edits.ts';
 import type { EventProfile } from './event-profiles.ts';
+import { injectFault, restoreHost } from './faults.ts';
 
 export interface EventContext {
   simulation: Simulation;

@@ -1,21 +1,12 @@
 import type { Component } from '../../../cluster/components/component.ts';
-import type { ComponentSpec } from '../../../cluster/components/spec.ts';
-import { badFlag } from './fleet.ts';
-import { handleEtcdExit } from './etcd.ts';
 import { startMember, type MemberStart } from './etcd-process.ts';
-import { logTrace, type Host, type ModelContainer, type World } from './world.ts';
+import { handleEtcdExit } from './etcd.ts';
+import { badFlag } from './fleet.ts';
+import { logTrace, specOf, type Host, type ModelContainer, type World } from './world.ts';
 
 /** Finds a container by name or id, as `docker inspect` does. */
 export function findContainer(host: Host, idOrName: string): ModelContainer | undefined {
   return [...host.containers.values()].find(({ id, component }) => id === idOrName || component === idOrName);
-}
-
-export function specOf(world: World, { spec }: Pick<ModelContainer, 'spec'>): ComponentSpec {
-  const cached = world.specs.get(spec);
-  if (cached !== undefined) return cached;
-  const parsed = JSON.parse(spec) as ComponentSpec;
-  world.specs.set(spec, parsed);
-  return parsed;
 }
 
 interface CreateContainerInput {

@@ -1,6 +1,6 @@
 import { versionOfImage } from '../../../cluster/declaration/image-reference.ts';
 import type { Version } from '../../../cluster/declaration/versions/versions.ts';
-import { specOf } from './engine.ts';
+import { specOf } from './world.ts';
 import type { ModelContainer, World } from './world.ts';
 
 const versionByImage = new Map<string, Version | undefined>();

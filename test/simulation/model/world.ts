@@ -3,9 +3,9 @@ import type { Component } from '../../../cluster/components/component.ts';
 import type { ComponentSpec } from '../../../cluster/components/spec.ts';
 import type { Declaration } from '../../../cluster/declaration/declaration.ts';
 import type { Version } from '../../../cluster/declaration/versions/versions.ts';
+import type { ClusterRecords, ContainerObservation, EtcdRecord, KubernetesNode } from '../../../cluster/observation.ts';
 import type { Endpoints } from '../../../cluster/resources/endpoint-slice.ts';
 import type { InstalledSet } from './file-sets.ts';
-import type { ClusterRecords, ContainerObservation, EtcdRecord, KubernetesNode } from '../../../cluster/observation.ts';
 
 /**
  * The true state of the model fleet, as opposed to the observed state.
@@ -169,4 +169,12 @@ export function seededRandom(seed: number): Random {
     mixed ^= mixed + Math.imul(mixed ^ (mixed >>> 7), mixed | 61);
     return ((mixed ^ (mixed >>> 14)) >>> 0) / 4294967296;
   };
+}
+
+export function specOf(world: World, { spec }: Pick<ModelContainer, 'spec'>): ComponentSpec {
+  const cached = world.specs.get(spec);
+  if (cached !== undefined) return cached;
+  const parsed = JSON.parse(spec) as ComponentSpec;
+  world.specs.set(spec, parsed);
+  return parsed;
 }

@@ -1,18 +1,18 @@
 import { componentsOf } from '../../../cluster/components/component-spec.ts';
 import type { Component } from '../../../cluster/components/component.ts';
+import { wantedSpec } from '../../../cluster/components/rollout/wanted-spec.ts';
 import { isSettledSpec } from '../../../cluster/components/specs/etcd.ts';
 import { controlPlaneNames } from '../../../cluster/declaration/nodes.ts';
-import { wantedSpec } from '../../../cluster/components/rollout/wanted-spec.ts';
 import type { Observation } from '../../../cluster/observation.ts';
-import { nodesOf, type Step } from '../../../cluster/reconcile/step.ts';
 import type { Plan } from '../../../cluster/plan.ts';
-import type { SpecCache } from '../spec-cache.ts';
-import { specOf } from '../model/engine.ts';
+import { nodesOf, type Step } from '../../../cluster/reconcile/step.ts';
 import { voters } from '../model/etcd.ts';
 import { badFlag } from '../model/fleet.ts';
 import { directoryState } from '../model/observe.ts';
 import { serves } from '../model/serving.ts';
-import { hostOf, isReachable, newestDeclaration, recordViolation, type Host, type World } from '../model/world.ts';
+import { hostOf, isReachable, newestDeclaration, recordViolation, specOf } from '../model/world.ts';
+import type { Host, World } from '../model/world.ts';
+import type { SpecCache } from '../spec-cache.ts';
 
 interface PlanCheckInput {
   world: World;

@@ -1,20 +1,13 @@
-import type { Run } from '../calls/calls.ts';
 import type { Component } from '../../../cluster/components/component.ts';
+import { isControlPlane } from '../../../cluster/declaration/nodes.ts';
 import { quorum } from '../../../cluster/etcd/quorum.ts';
+import type { Run } from '../calls/calls.ts';
 import { isSynced, memberOn, voters } from '../model/etcd.ts';
-import { specOf } from '../model/engine.ts';
 import { badFlag } from '../model/fleet.ts';
 import { directoryState } from '../model/observe.ts';
 import { serves } from '../model/serving.ts';
-import { isControlPlane } from '../../../cluster/declaration/nodes.ts';
-import {
-  hostOf,
-  newestDeclaration,
-  recordViolation,
-  type Host,
-  type ModelContainer,
-  type World,
-} from '../model/world.ts';
+import { hostOf, newestDeclaration, recordViolation, specOf } from '../model/world.ts';
+import type { Host, ModelContainer, World } from '../model/world.ts';
 
 /** State that the safety checks keep between simulation events. */
 export interface SafetyState {

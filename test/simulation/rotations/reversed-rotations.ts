@@ -1,8 +1,9 @@
 import { kmsPluginAuthority } from '../../../cluster/certificates/certificate.ts';
 import { openRotations, rotatables, type Rotatable } from '../../../cluster/certificates/trust.ts';
-import type { SpecCache } from '../spec-cache.ts';
 import { newestDeclaration, recordViolation } from '../model/world.ts';
-import { crash, finishCall, settle, startOperation, tick } from '../simulation.ts';
+import { startOperation } from '../operation.ts';
+import { crash, finishCall, settle, tick } from '../simulation.ts';
+import type { SpecCache } from '../spec-cache.ts';
 import { modelCampaignActivities } from './activities.ts';
 import { createScene, type RotationScene } from './scene.ts';
 
