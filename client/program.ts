@@ -1,44 +1,32 @@
 import { Command } from 'commander';
 import { version } from '../activities/manager/version.ts';
-import { applyCommand } from './apply/usage.ts';
-import { approveCommand } from './approvals/usage.ts';
-import { certificatesCommand } from './certificates/usage.ts';
-import { completionCommand } from './completion/usage.ts';
-import { contextsCommand } from './access/contexts.usage.ts';
-import { destroyCommand } from './nodes/destroy.usage.ts';
-import { doctorCommand } from './manager/doctor.usage.ts';
+import { sshCommand, loginFileCommand, kubeconfigCommand, contextsCommand, loginCommand } from './access/usage.ts';
+import { planCommand, applyCommand } from './apply/usage.ts';
+import { rejectCommand, approveCommand } from './approvals/usage.ts';
 import { etcdCommand } from './backups/usage.ts';
-import { historyCommand } from './reconcile/history.usage.ts';
-import { imagesCommand } from './upgrades/usage.ts';
-import { initCommand } from './manager/usage.ts';
-import { inventoryCommand } from './inventory/usage.ts';
-import { kubeconfigCommand } from './access/kubeconfig.usage.ts';
-import { loginCommand } from './access/usage.ts';
-import { loginFileCommand } from './access/login-file.usage.ts';
-import { newCommand } from './declaration/usage.ts';
-import { nodesCommand } from './nodes/usage.ts';
-import { pauseCommand } from './reconcile/pause.usage.ts';
-import { planCommand } from './apply/plan.usage.ts';
-import { reconcileCommand } from './reconcile/usage.ts';
-import { rejectCommand } from './approvals/reject.usage.ts';
-import { rebootCommand } from './maintenance/usage.ts';
-import { repairCommand } from './maintenance/repair.usage.ts';
-import { replaceCommand } from './nodes/replace.usage.ts';
-import { resourceCommand } from './resources/usage.ts';
-import { resumeCommand } from './reconcile/resume.usage.ts';
-import { secretsCommand } from './encryption/usage.ts';
-import { sshCommand } from './access/ssh.usage.ts';
-import { statusCommand } from './reconcile/status.usage.ts';
-import { validateCommand } from './declaration/validate.usage.ts';
-import { vaultCommand } from './manager/vault.usage.ts';
-import { versionsCommand } from './upgrades/versions.usage.ts';
-import { webUiCommand } from './manager/web-ui.usage.ts';
-import { whyCommand } from './reconcile/why.usage.ts';
-import { stderr, stdout } from './terminal/terminal.ts';
-import { withUsageHints } from './cli/usage-hints.ts';
+import { certificatesCommand } from './certificates/usage.ts';
 import { withGlobalFlags } from './cli/global-flags.ts';
 import { withReadableHelp } from './cli/help.ts';
 import { withUnknownSubcommandError, withUnknownHelpTopicError } from './cli/unknown-command.ts';
+import { withUsageHints } from './cli/usage-hints.ts';
+import { completionCommand } from './completion/usage.ts';
+import { newCommand, validateCommand } from './declaration/usage.ts';
+import { secretsCommand } from './encryption/usage.ts';
+import { inventoryCommand } from './inventory/usage.ts';
+import { repairCommand, rebootCommand } from './maintenance/usage.ts';
+import { doctorCommand, initCommand, vaultCommand, webUiCommand } from './manager/usage.ts';
+import { replaceCommand, destroyCommand, nodesCommand } from './nodes/usage.ts';
+import {
+  statusCommand,
+  resumeCommand,
+  pauseCommand,
+  historyCommand,
+  reconcileCommand,
+  whyCommand,
+} from './reconcile/usage.ts';
+import { resourceCommand } from './resources/usage.ts';
+import { stderr, stdout } from './terminal/terminal.ts';
+import { imagesCommand, versionsCommand } from './upgrades/usage.ts';
 
 /** The command tree of cke-client. A command's implementation is loaded only when the command is called. */
 export function program(): Command {

@@ -10,3 +10,8 @@ function sorted(value: unknown): unknown {
   const keys = Object.keys(value).toSorted();
   return Object.fromEntries(keys.map((key) => [key, sorted(value[key as keyof typeof value])]));
 }
+
+/** Whether two lists have the same entries, ignoring order and duplicates. */
+export function sameSet(a: readonly string[], b: readonly string[]): boolean {
+  return a.every((one) => b.includes(one)) && b.every((one) => a.includes(one));
+}

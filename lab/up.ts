@@ -1,4 +1,4 @@
-import { existsSync, realpathSync, symlinkSync, rmSync } from 'node:fs';
+import { existsSync, realpathSync, symlinkSync, rmSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execPath } from 'node:process';
 import { addressesOf, labId, nextNodeAddress, networkOf, nodeNames, preferredSlot, slotCount } from './addresses.ts';
@@ -7,23 +7,22 @@ import { LabError } from './errors.ts';
 import { ensureImageStore } from './images/image-store.ts';
 import type { ImageChoice } from './images/image-store.ts';
 import { imageRecipes, toolsOf } from './images/images.ts';
-import { ensureKernelLimits } from './node/kernel.ts';
 import { ensureBridge, networkInUse } from './network.ts';
 import { isPortOpen } from './node/machine.ts';
 import { linkName, powerOn, prepareDisk } from './node/nodes.ts';
-import { ensurePackageProxy } from './servers/packages.ts';
 import type { Progress } from './progress.ts';
-import { ensureRegistry } from './servers/registry.ts';
 import { ensureProgramsInstalled } from './requirements.ts';
 import { ensureNodeRoot, ensureRootFileSystems } from './roots.ts';
 import { applyHostRoutes, readRoutes } from './routes.ts';
-import { settingsText } from './settings.ts';
 import { etcd } from './servers/etcd.ts';
+import { ensurePackageProxy } from './servers/packages.ts';
 import { ensurePki } from './servers/pki.ts';
+import { ensureRegistry } from './servers/registry.ts';
 import { serverNames, serverTools } from './servers/server.ts';
 import type { Server, ServerContext, ServerName } from './servers/server.ts';
 import { temporal } from './servers/temporal.ts';
 import { vault } from './servers/vault.ts';
+import { settingsText } from './settings.ts';
 import { machineKindOf, makeDirectories, readRecord, repository, writeAtomically, writeRecord } from './state.ts';
 import type { LabPaths, LabRecord } from './state.ts';
 import type { Setup, System } from './systems.ts';
@@ -214,4 +213,30 @@ async function startNodes({ lab, paths, store, nodeRoots, progress }: StartNodes
       progress.log(`${node.name} is ready at ${node.address}`);
     }),
   );
+}
+
+/** Kernel limits that all nodes on a machine share. Five nodes use up the usual default of 128 inotify instances. */
+const minimumLimits: Readonly<Record<string, number>> = {
+  'fs/inotify/max_user_instances': 8192,
+  'fs/inotify/max_user_watches': 524_288,
+};
+
+/** Raises kernel limits that are too low for several nodes, until the next boot. Throws LabError if a limit cannot be raised. */
+function ensureKernelLimits(progress: Progress): void {
+  for (const [name, minimum] of Object.entries(minimumLimits)) {
+    const file = `/proc/sys/${name}`;
+    const value = Number(readFileSync(file, 'utf8'));
+    if (value >= minimum) continue;
+    const setting = name.replaceAll('/', '.');
+    try {
+      writeFileSync(file, String(minimum));
+    } catch {
+      throw new LabError({
+        what: `${setting} is ${value}, which is too low`,
+        why: 'every kubelet, kube-proxy and container engine watches files, and all nodes share this limit',
+        fix: `as root on the machine that runs the lab: sysctl -w ${setting}=${minimum}`,
+      });
+    }
+    progress.log(`raised ${setting} from ${value} to ${minimum}, until the next boot`);
+  }
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { logLevel } from './log-level.ts';
+import { logLevel } from './logger.ts';
 
 test.each([
   ['debug', 'DEBUG'],

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { accepted, document } from '../../cluster/declaration/testing/minimal.ts';
-import { pullOptions } from './registry-logins.ts';
+import { pullOptions } from '../nodes/node-lookup.ts';
 
 const declaration = accepted(
   document({ x: 'private_registries: [{host: registry.example.com, credentials_secret: harbor}]' }),

@@ -1,5 +1,8 @@
+import { createHash } from 'node:crypto';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
+import { controlPlanes } from '../../cluster/declaration/nodes.ts';
 import { cipherRolloutState, type CipherRolloutState } from '../../cluster/encryption/cipher-rollout.ts';
+import { kmsCipher, kmsVersion, providerOf, type Cipher } from '../../cluster/encryption/cipher.ts';
 import { excludedNodes } from '../../cluster/encryption/exclusion.ts';
 import {
   encryptionAfterStage,
@@ -13,11 +16,12 @@ import {
 } from '../../cluster/encryption/key-change.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import type { Observation } from '../../cluster/observation.ts';
+import type { OwnCredentials } from '../access/own-credentials.ts';
 import { approvalFacts } from '../approvals/approvals.ts';
 import type { EncryptionActivities, KeyChangeCheckResult } from '../contracts/campaigns.ts';
+import type { Kubernetes } from '../kubernetes/kubernetes.ts';
+import type { Vault } from '../vault/vault.ts';
 import { ensureEncryptionRecord } from './first-record.ts';
-import { whyKmsVersionNotInUse } from './kms-version-in-use.ts';
-import { ensureNextCipher } from './next-cipher.ts';
 import { rewriteSecrets } from './rewrite-secrets.ts';
 import type { KeyChangeDeps } from './rewrite-secrets.ts';
 
@@ -139,4 +143,72 @@ function describeWritingKey(record: EncryptionRecord | undefined): string {
   if (record === undefined) return 'with the same key as before';
   const cipher = writingCipher(record);
   return cipher === 'identity' ? 'in clear' : `with ${cipher}`;
+}
+
+interface KmsVersionCheck {
+  declaration: Declaration;
+  /** Version of the transit key; vault-kms reports it as the key id. */
+  version: number;
+  /** Control planes that are not checked, because a person has excluded them from the key change. */
+  excludedNodes: readonly string[];
+  kubernetes: Pick<Kubernetes, 'kmsKeyId'>;
+  credentials: OwnCredentials;
+}
+
+/**
+ * Returns why an API server might not encrypt with this version of the transit key yet, or undefined if all API servers use it. Each API
+ * server polls its KMS plugin once a minute, and exposes the hash of the key id in its metrics.
+ */
+export async function whyKmsVersionNotInUse(input: KmsVersionCheck): Promise<string | undefined> {
+  const { declaration, version, excludedNodes, kubernetes } = input;
+  const credentials = await input.credentials.kubernetes(declaration);
+  const wanted = keyIdHash(version);
+  const reasons = controlPlanes(declaration)
+    .filter(({ name }) => !excludedNodes.includes(name))
+    .map(async ({ name, address }) => {
+      const seen = await kubernetes.kmsKeyId({ address, credentials });
+      if (seen.state === 'unknown')
+        return `can't check whether the API server on ${name} knows kms v${version}: ${seen.because}`;
+      if (seen.hash === wanted) return undefined;
+      return `the API server on ${name} does not know of kms v${version} yet: it polls its KMS plugin once a minute`;
+    });
+  return (await Promise.all(reasons)).find((reason) => reason !== undefined);
+}
+
+const keyIdHash = (version: number): string => `sha256:${createHash('sha256').update(String(version)).digest('hex')}`;
+
+interface NextCipherInput {
+  declaration: Declaration;
+  record: EncryptionRecord;
+  vault: Pick<Vault, 'ensureEncryptionKey' | 'ensureTransitVersionAfter' | 'transitKey'>;
+}
+
+/**
+ * Creates the next encryption key for Secrets in Vault, or reuses the key of an interrupted attempt. The key is for the declared provider,
+ * or for the current provider if none is declared. Returns the new cipher (`to`) and the number in the key's name (`generation`).
+ */
+export async function ensureNextCipher(
+  input: NextCipherInput,
+): Promise<Pick<EncryptionRecord, 'generation'> & { to: Cipher }> {
+  const { declaration, record, vault } = input;
+  const { name: cluster } = declaration;
+  const { generation } = record;
+  const provider = declaration.secrets_encryption?.provider ?? providerOf(writingCipher(record));
+  if (provider === 'none') return { generation, to: 'identity' };
+  if (provider === 'kms') return { generation, to: kmsCipher(await ensureNextTransitVersion(input)) };
+  const key = `key-${generation + 1}`;
+  await vault.ensureEncryptionKey({ cluster, key });
+  return { generation: generation + 1, to: `${provider} ${key}` };
+}
+
+/** Rotates the transit key and returns its new version. If the cluster does not use kms yet, only returns the key's newest version. */
+async function ensureNextTransitVersion({
+  declaration: { name: cluster },
+  record,
+  vault,
+}: NextCipherInput): Promise<number> {
+  const currentVersion = kmsVersion(writingCipher(record));
+  return currentVersion === undefined
+    ? (await vault.transitKey({ cluster })).latest
+    : vault.ensureTransitVersionAfter({ cluster, than: currentVersion });
 }

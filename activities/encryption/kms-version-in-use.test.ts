@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
 import { vaultKmsEncryption, declare } from '../../cluster/reconcile/testing/fleet.ts';
 import type { KmsKeyId } from './kms-key-id.ts';
-import { whyKmsVersionNotInUse } from './kms-version-in-use.ts';
+import { whyKmsVersionNotInUse } from './key-change.ts';
 
 const hashOf = (version: string): KmsKeyId => ({
   state: 'known',

@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { vaultKmsEncryption, declare } from '../../cluster/reconcile/testing/fleet.ts';
 import type { EncryptionRecord } from '../../cluster/encryption/key-change.ts';
 import type { Stored } from '../store/value.ts';
-import { rotateTransitKeyAgain } from './rotate-transit-key.ts';
-import { ensureNextCipher } from './next-cipher.ts';
+import { rotateTransitKeyAgain } from './rewrite-secrets.ts';
+import { ensureNextCipher } from './key-change.ts';
 
 /** A fake Vault whose transit key has `latest` versions. It records the requests to create a key or a version. */
 function vaultWith(latest: number) {

@@ -1,24 +1,26 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { requireAllowed } from '../../cluster/etcd/require-allowed.ts';
+import { requireSafeEtcdUser } from '../../cluster/access/etcd-user.ts';
+import type { EtcdUser } from '../../cluster/access/etcd-user.ts';
 import { leaderOf } from '../../cluster/etcd/quorum.ts';
 import type { ObservedEtcd } from '../../cluster/etcd/quorum.ts';
+import { requireAllowed } from '../../cluster/etcd/require-allowed.ts';
 import { mayMoveLeader } from '../../cluster/etcd/restart.ts';
-import type { EtcdUser } from '../../cluster/access/etcd-user.ts';
 import type { EtcdObservation } from '../../cluster/observation.ts';
-import { createProber } from './probe.ts';
-import { createSyncTracker } from './sync-tracker.ts';
-import { takeSnapshot, type Snapshot, type SnapshotOptions } from './snapshot.ts';
-import { authenticationState, setUpAuthentication } from './authentication.ts';
+import { sendRequest } from '../http.ts';
+import type { EtcdCredentials } from './client.ts';
 import { asCkeError, etcdUnavailableError } from './etcd-errors.ts';
+import { EtcdCallError } from './gateway.ts';
+import type { EtcdGateway, MemberStatus, Page, PageQuery } from './gateway.ts';
 import { clientUrl, createEtcdGateways } from './gateways.ts';
 import type { EtcdTarget } from './gateways.ts';
-import type { EtcdGateway, MemberStatus, Page, PageQuery } from './gateway.ts';
-import { ensureEtcdUser } from './users.ts';
+import { ensureRole, ensureUser } from './grants.ts';
 import { createMembershipClient } from './members.ts';
 import type { MembershipClient } from './members.ts';
-import { dataVersionOf } from './data-version.ts';
 import { clientUrlOf, observeMembers } from './observe.ts';
 import type { EtcdTargetWithKnownMembers } from './observe.ts';
+import { createProber } from './probe.ts';
+import { takeSnapshot, type Snapshot, type SnapshotOptions } from './snapshot.ts';
+import { createSyncTracker } from './sync-tracker.ts';
 
 /** Calls to the etcd of each Kubernetes cluster. Connections stay open between calls. */
 export interface EtcdClusters extends MembershipClient {
@@ -167,4 +169,68 @@ export function createEtcdClusters({ timeoutMs = 2_000 }: EtcdClustersOptions = 
     }),
     close: () => gateways.close(),
   };
+}
+
+/** Prefix of all keys that the API server keeps in etcd. */
+const kubernetesKeyPrefix = '/registry/';
+
+/**
+ * Creates the etcd users root and kube-apiserver, and enables authentication. Both users have no password; they log in by the common name
+ * of their certificate. The function is idempotent, and completes an interrupted attempt.
+ * @throws EtcdCallError
+ */
+async function setUpAuthentication(gateway: EtcdGateway): Promise<void> {
+  await ensureRole(gateway, 'root', []);
+  await ensureRole(gateway, 'kube-apiserver', [{ may: 'Readwrite', prefix: kubernetesKeyPrefix }]);
+  await ensureUser(gateway, 'root', ['root']);
+  // The API server needs the role root, because it compacts etcd and only that role may compact.
+  await ensureUser(gateway, 'kube-apiserver', ['kube-apiserver', 'root']);
+  const { enabled } = await gateway.auth((auth) => auth.authStatus());
+  if (!enabled) await gateway.auth((auth) => auth.authEnable());
+}
+
+async function authenticationState(gateway: EtcdGateway): Promise<'enabled' | 'disabled' | 'unknown'> {
+  try {
+    const { enabled } = await gateway.auth((auth) => auth.authStatus());
+    return enabled ? 'enabled' : 'disabled';
+  } catch (error) {
+    if (error instanceof EtcdCallError) return 'unknown';
+    throw error;
+  }
+}
+
+interface MemberConnection {
+  /** Client URL, such as `https://10.0.0.11:2379`. */
+  endpoint: string;
+  credentials: EtcdCredentials;
+  timeoutMs: number;
+}
+
+const sizeLimit = { maxBytes: 64 * 1024, tooLong: () => new Error('the answer is too long') };
+
+/**
+ * Returns the member's storage version, such as `3.7.0`: the oldest etcd version that can read its data. Returns undefined if the member
+ * reports none or can't be reached. The value comes from `/version`, because the etcd library drops this field from a member's status.
+ */
+async function dataVersionOf({ endpoint, credentials, timeoutMs }: MemberConnection): Promise<string | undefined> {
+  try {
+    const request = { tls: credentials, timeoutMilliseconds: timeoutMs, ...sizeLimit };
+    const { text } = await sendRequest(`${endpoint}/version`, request);
+    return /"storage":"(\d+\.\d+\.\d+)"/u.exec(text)?.[1];
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * Creates a user and a role that may read and write the keys under the prefix. The user has no password and authenticates by the common
+ * name of a certificate. Idempotent: a retry completes an interrupted attempt. A call with another prefix adds that prefix to the role.
+ * @throws EtcdCallError
+ * @throws CkeError InvalidRequest if the prefix would expose Kubernetes' keys, or if the role is reserved, such as `root`
+ */
+async function ensureEtcdUser(gateway: EtcdGateway, wanted: EtcdUser): Promise<void> {
+  requireSafeEtcdUser(wanted);
+  const { user, role, prefix } = wanted;
+  await ensureRole(gateway, role, [{ may: 'Readwrite', prefix }]);
+  await ensureUser(gateway, user, [role]);
 }

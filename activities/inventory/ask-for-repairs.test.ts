@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { accepted, document } from '../../cluster/declaration/testing/minimal.ts';
 import { machine } from '../../cluster/inventory/testing/fleet-facts.ts';
 import type { RepairRequest } from '../../cluster/observation.ts';
-import { queueRepairs } from './ask-for-repairs.ts';
+import { queueRepairs } from './inventory.ts';
 
 const operation = '{operation: unreachable, repair_steps: [{repair_command: [reset]}], health_check_command: [check]}';
 const repair = `repair: {repair_procedures: [{machine_types: [r640], repair_operations: [${operation}]}]}`;

@@ -1,45 +1,15 @@
+import type { V1DaemonSet, V1Service } from '@kubernetes/client-node';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { nodeNamed } from '../../cluster/declaration/nodes.ts';
 import { CkeError, describeOnOneLine } from '../../cluster/errors.ts';
 import type { Health, KubernetesNode, KubernetesObservation, OwnedAttributes } from '../../cluster/observation.ts';
-import { endpointsIn, type Endpoints } from '../../cluster/resources/endpoint-slice.ts';
 import { builtInObjects } from '../../cluster/resources/built-in/built-in-objects.ts';
-import { dnsHealth } from '../../cluster/resources/built-in/pod-health.ts';
 import { builtInLabels } from '../../cluster/resources/built-in/labels.ts';
+import { dnsHealth } from '../../cluster/resources/built-in/pod-health.ts';
+import { endpointsIn, type Endpoints } from '../../cluster/resources/endpoint-slice.ts';
 import { objectKey, type KubernetesObject } from '../../cluster/resources/kubernetes-object.ts';
 import { describeResource, type ResourceKey } from '../../cluster/resources/user/resource-key.ts';
 import type { ClientCredentials } from '../access/own-credentials.ts';
-import { taintBootedNodeAt, type BootTaints } from './boot-taints.ts';
-import { deletePodsOfOnDeleteDaemonSets } from './daemon-pods.ts';
-import {
-  deleteNodeAt,
-  evictPodsAt,
-  type Protection,
-  podKey,
-  podsToEvictAt,
-  schedulabilityAt,
-  uncordonAt,
-  type RefusedEviction,
-} from '../maintenance/drain.ts';
-import { apiEndpointsAt, etcdEndpointsAt, setApiEndpointsAt, setEtcdEndpointsAt } from './endpoints.ts';
-import { createKeepAliveAgent } from './keep-alive.ts';
-import { fetchKmsKeyId, type KmsKeyId } from '../encryption/kms-key-id.ts';
-import { patchNodeAttributes, type NodeUpdate } from './node-attributes.ts';
-import { listAllNodes } from './nodes.ts';
-import { explainDnsHealth, observeNetwork, restartFlannelAt } from './unready-pods.ts';
-import { applyLiveObject, listLabelledObjects, findOutdatedObjects } from './objects.ts';
-import { probeApiServer } from './probe.ts';
-import { listResourcesAt, type ListedResources } from '../resources/listed-resources.ts';
-import { applyResourceAt, deleteResourceAt, type ResourceOutcome } from '../resources/resources.ts';
-import { rewriteSecretAt } from './secrets.ts';
-import {
-  answerRequestAt,
-  listApprovedRequestsAt,
-  readUnsignedRequestAt,
-  type SigningAnswer,
-  type UnsignedRequest,
-} from '../certificates/signing-requests.ts';
-import { createServerPool, type ApiServer, type ApiServers } from './servers.ts';
 import {
   nonExpiringTokenSecrets,
   namespacesWithOutdatedCa,
@@ -49,7 +19,41 @@ import {
   type StalePod,
   type Workload,
 } from '../certificates/ca-consumers.ts';
-import { readUpstreamDnsServers } from './upstreams.ts';
+import {
+  answerRequestAt,
+  listApprovedRequestsAt,
+  readUnsignedRequestAt,
+  type SigningAnswer,
+  type UnsignedRequest,
+} from '../certificates/signing-requests.ts';
+import { fetchKmsKeyId, type KmsKeyId } from '../encryption/kms-key-id.ts';
+import {
+  deleteNodeAt,
+  evictPodsAt,
+  podKey,
+  podsToEvictAt,
+  schedulabilityAt,
+  uncordonAt,
+  deletePod,
+  type Protection,
+  type RefusedEviction,
+} from '../maintenance/drain.ts';
+import { listResourcesAt, metadataOnlyAccept, type ListedResources } from '../resources/listed-resources.ts';
+import { applyResourceAt, deleteResourceAt, type ResourceOutcome } from '../resources/resources.ts';
+import { taintBootedNodeAt, type BootTaints } from './boot-taints.ts';
+import { listCore, listPage, corePath, mergePatch } from './core.ts';
+import type { AsJson } from './core.ts';
+import { pathOf } from './discovery.ts';
+import { apiEndpointsAt, etcdEndpointsAt, setApiEndpointsAt, setEtcdEndpointsAt } from './endpoints.ts';
+import { classifyKubernetesError } from './failure.ts';
+import { createKeepAliveAgent } from './keep-alive.ts';
+import { patchNodeAttributes, type NodeUpdate } from './node-attributes.ts';
+import { listAllNodes } from './nodes.ts';
+import { applyLiveObject, listLabelledObjects, findOutdatedObjects, readLiveObject } from './objects.ts';
+import { probeApiServer } from './probe.ts';
+import { createServerPool } from './servers.ts';
+import type { ApiServer, ApiServers } from './servers.ts';
+import { explainDnsHealth, observeNetwork, restartFlannelAt } from './unready-pods.ts';
 
 /**
  * A client for the Kubernetes API of each cluster. Every request has a deadline, and every method is safe to retry. All methods except
@@ -236,4 +240,60 @@ async function observeBuiltIns(server: ApiServer, declaration: Declaration, node
     declaration.network === 'none' ? undefined : observeNetwork(server, declaration.network, declaredNodes),
   ]);
   return { outdatedObjects: findOutdatedObjects(wanted, live), dns, ...(network && { network }) };
+}
+
+/**
+ * Deletes the node's DaemonSet pods whose update strategy is OnDelete, so that they are recreated from the current template.
+ * Called before a reboot, which interrupts the pods anyway.
+ */
+export async function deletePodsOfOnDeleteDaemonSets(server: ApiServer, node: string): Promise<void> {
+  const path = pathOf({ apiVersion: 'apps/v1', plural: 'daemonsets' });
+  const { items: sets } = await listPage<AsJson<V1DaemonSet>>(server, path);
+  const onDeleteUids = new Set(
+    sets.filter(({ spec }) => spec?.updateStrategy?.type === 'OnDelete').map(({ metadata }) => metadata?.uid),
+  );
+  if (onDeleteUids.size === 0) return;
+  const { items: pods } = await listCore(server, 'pods', { fieldSelector: `spec.nodeName=${node}` });
+  for (const pod of pods)
+    if (pod.metadata?.ownerReferences?.some(({ uid }) => onDeleteUids.has(uid))) await deletePod(server, podKey(pod));
+}
+
+/** Attempts per Secret. A concurrent writer can cause a conflict, even though the API server itself retries five times. */
+const maxAttempts = 10;
+
+/**
+ * Sends an empty patch, so that the API server rewrites a Secret. The content stays the same, but a Secret that was encrypted with an
+ * older key is re-encrypted. Neither the request nor the response contains the Secret's data. Idempotent.
+ */
+async function rewriteSecretAt(
+  { send }: ApiServer,
+  { namespace, name }: { namespace: string; name: string },
+): Promise<void> {
+  const path = corePath('secrets', { namespace, name });
+  const accept = metadataOnlyAccept('PartialObjectMetadata');
+  for (let attempt = 1; ; attempt++) {
+    try {
+      await send({ method: 'PATCH', path, accept, contentType: mergePatch, body: {} });
+      return;
+    } catch (error) {
+      const { kind } = classifyKubernetesError(error);
+      if (kind === 'missing') return;
+      if (kind !== 'conflict' || attempt === maxAttempts) throw error;
+    }
+  }
+}
+
+/**
+ * Returns the DNS servers for names outside the cluster: the cluster IP of `dns_service` if that Service has one, otherwise `dns_servers`.
+ * An empty list means that each node uses its own DNS servers.
+ */
+async function readUpstreamDnsServers(
+  server: ApiServer,
+  { dns_service, dns_servers }: Pick<Declaration, 'dns_service' | 'dns_servers'>,
+): Promise<string[]> {
+  if (dns_service === undefined) return dns_servers;
+  const [namespace = '', name = ''] = dns_service.split('/');
+  const service = await readLiveObject(server, { apiVersion: 'v1', kind: 'Service', metadata: { name, namespace } });
+  const address = (service as AsJson<V1Service> | undefined)?.spec?.clusterIP;
+  return address === undefined || address === '' || address === 'None' ? dns_servers : [address];
 }

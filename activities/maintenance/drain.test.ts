@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { deletePodsOfOnDeleteDaemonSets } from '../kubernetes/daemon-pods.ts';
+import { deletePodsOfOnDeleteDaemonSets } from '../kubernetes/kubernetes.ts';
 import { evictPodsAt } from './drain.ts';
 import { ApiRefusal, type ApiRequest } from '../kubernetes/request.ts';
 

@@ -1,8 +1,7 @@
-import type { EvictionLimits } from '../../cluster/declaration/maintenance.ts';
+import type { EvictionLimits, LabelSelector, LabelSelectorRequirement } from '../../cluster/declaration/maintenance.ts';
 import { corePath, listCore, patchCore, readCore, type Pod } from '../kubernetes/core.ts';
 import { classifyKubernetesError, isMissing } from '../kubernetes/failure.ts';
 import { ApiRefusal } from '../kubernetes/request.ts';
-import { selectorText } from './selector.ts';
 import type { ApiServer } from '../kubernetes/servers.ts';
 
 /** A pod that is not allowed to be evicted yet. */
@@ -164,4 +163,16 @@ export async function deleteNodeAt({ send }: ApiServer, node: string): Promise<v
   } catch (error) {
     if (!isMissing(error)) throw error;
   }
+}
+
+/** Formats a label selector for an API query, e.g. `app=web,tier in (a,b),!batch`. An empty selector matches everything. */
+export function selectorText({ matchLabels = {}, matchExpressions = [] }: LabelSelector): string {
+  const equalities = Object.entries(matchLabels).map(([key, value]) => `${key}=${value}`);
+  return [...equalities, ...matchExpressions.map(requirementText)].join(',');
+}
+
+function requirementText({ key, operator, values = [] }: LabelSelectorRequirement): string {
+  if (operator === 'Exists') return key;
+  if (operator === 'DoesNotExist') return `!${key}`;
+  return `${key} ${operator === 'In' ? 'in' : 'notin'} (${values.join(',')})`;
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { selectorText } from './selector.ts';
+import { selectorText } from './drain.ts';
 
 test('each kind of requirement is written in the API’s label selector syntax', () => {
   const text = selectorText({

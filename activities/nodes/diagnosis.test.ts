@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { diagnose, diagnosticCommand } from './diagnosis.ts';
+import { diagnose, diagnosticCommand } from './ssh/connection.ts';
 
 const target = { cluster: 'demo', name: 'cp-1', address: '10.0.0.11', port: 22, user: 'cke' };
 

@@ -1,23 +1,25 @@
-import { wantedSpec } from '../../cluster/components/rollout/wanted-spec.ts';
-import { destructionStateOf } from '../../cluster/nodes/destruction.ts';
 import { componentSpec } from '../../cluster/components/component-spec.ts';
 import type { Component } from '../../cluster/components/component.ts';
+import { wantedSpec } from '../../cluster/components/rollout/wanted-spec.ts';
 import type { ComponentSpec } from '../../cluster/components/spec.ts';
 import type { Declaration, NodeDeclaration } from '../../cluster/declaration/declaration.ts';
 import { departedNode } from '../../cluster/declaration/enrolled.ts';
 import { nodeAt, nodeNamed } from '../../cluster/declaration/nodes.ts';
+import { loginAddress, loginFor, registryOf } from '../../cluster/declaration/private-registries.ts';
 import { CkeError } from '../../cluster/errors.ts';
+import { destructionStateOf } from '../../cluster/nodes/destruction.ts';
 import type { ComponentMandate, NodeMandate } from '../../cluster/reconcile/mandates.ts';
 import type { AcceptedDeclarations } from '../reconcile/declarations.ts';
-import type { LocalPortResult } from './ssh/connection.ts';
+import type { Store } from '../store/store.ts';
+import { secretsMount } from '../vault/paths.ts';
+import type { Vault } from '../vault/vault.ts';
 import type { NodeDocker } from './docker/docker.ts';
+import type { PullOptions } from './docker/image-calls.ts';
 import type { NodeFiles } from './files/files.ts';
 import type { NodeHost } from './machine.ts';
 import type { Nodes } from './nodes.ts';
+import type { LocalPortResult } from './ssh/connection.ts';
 import { nodeTarget } from './target.ts';
-import type { Vault } from '../vault/vault.ts';
-import { pullOptions } from '../components/registry-logins.ts';
-import type { Store } from '../store/store.ts';
 
 /**
  * Access to the node that an activity works on. The activity's input (its mandate) selects the node and the revision of the declaration.
@@ -144,3 +146,26 @@ const noMembership = (node: string): CkeError => stalePlanError(node, `${node} h
 function stalePlanError(node: string, message: string): CkeError {
   return new CkeError({ code: 'StalePlan', message, node, remedy: 'never' });
 }
+
+/**
+ * Returns the options for pulling an image: the declared registry login, and the fix to suggest if the registry refuses the pull. The
+ * login is read from Vault for each pull.
+ * @throws CkeError if the login can't be read from Vault
+ */
+export async function pullOptions(
+  vault: Pick<Vault, 'registryLogin'>,
+  declaration: Declaration,
+  image: string,
+): Promise<PullOptions> {
+  const registry = loginFor(declaration, image);
+  if (registry === undefined) return { cure: undeclaredRegistryFix(declaration.name, registryOf(image)) };
+  const { credentials_secret: entry } = registry;
+  const login = await vault.registryLogin({ cluster: declaration.name, entry });
+  return {
+    auth: { ...login, serveraddress: loginAddress(registry) },
+    cure: `correct USERNAME:PASSWORD in Vault: vault kv patch -mount=${secretsMount(declaration.name)} registries ${entry}=@FILE, then: cke-client reconcile`,
+  };
+}
+
+const undeclaredRegistryFix = (cluster: string, host: string): string =>
+  `store the registry login as USERNAME:PASSWORD in Vault: vault kv patch -mount=${secretsMount(cluster)} registries LOGIN=@FILE (for the first login, use vault kv put), then declare private_registries: [{host: ${host}, credentials_secret: LOGIN}] and run: cke-client apply cluster.yaml`;

@@ -1,4 +1,4 @@
-import { secondsUntilRenewal } from '../../cluster/certificates/next-renewal.ts';
+import { secondsUntilRenewal } from '../../cluster/certificates/renewals.ts';
 import { canonicalJson } from '../../cluster/canonical.ts';
 import { policyInForce } from '../../cluster/approvals/decide-approvals.ts';
 import { decide } from '../../cluster/reconcile/decide.ts';

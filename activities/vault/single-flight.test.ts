@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { singleFlightByCluster } from './single-flight.ts';
+import { singleFlightByCluster } from './vault.ts';
 
 test('callers that arrive during a read share its result; a later caller starts a new read', async () => {
   let key = 'old';

@@ -1,3 +1,4 @@
+import { z } from 'zod';
 import type { Authority } from '../../cluster/certificates/certificate.ts';
 import type { Rotatable } from '../../cluster/certificates/trust.ts';
 import type { Cipher } from '../../cluster/encryption/cipher.ts';
@@ -6,11 +7,11 @@ import { refuseToSaveCredentials, renewSecretId, skipSecretIdRenewal } from '../
 import type { RenewSecretIdRequest } from '../access/vault/secret-id.ts';
 import { readSshKeys, type SshKeys } from '../access/vault/ssh-keys.ts';
 import { listIssuers, readAuthorityBundle } from '../certificates/vault/authority.ts';
+import type { AuthorityCall } from '../certificates/vault/authority.ts';
 import { createIssueCertificate } from '../certificates/vault/issue.ts';
 import type { IssuedPair, IssueRequest } from '../certificates/vault/issue.ts';
 import { currentIssuer, prepareIssuer, retireIssuer } from '../certificates/vault/rotation.ts';
 import { createSign, type SignRequest } from '../certificates/vault/sign.ts';
-import { tidyAuthority } from '../certificates/vault/tidy.ts';
 import { ensureEncryptionKey, readEncryptionConfiguration, readInitialCiphers } from '../encryption/encryption-keys.ts';
 import { ensureLoginTrust, loginDrift } from '../encryption/kms-login.ts';
 import { disableVersionsBefore, ensureVersionAfter, readTransitKey, type TransitKey } from '../encryption/transit.ts';
@@ -26,6 +27,7 @@ import { createVaultClient } from './client.ts';
 import type { VaultClientOptions } from './client.ts';
 import type { AppRoleCredentials } from './credentials.ts';
 import { createLogin } from './login.ts';
+import { authorityMount } from './paths.ts';
 import {
   requireSecret,
   readBucketSecret,
@@ -36,7 +38,6 @@ import {
   sshSecret,
   type BucketCredentials,
 } from './secrets.ts';
-import { singleFlightByCluster } from './single-flight.ts';
 
 export interface VaultOptions extends VaultClientOptions {
   /** The person who logs in; absent for the Temporal worker. */
@@ -187,4 +188,27 @@ export function createVault({
     sshKeys: ({ cluster }) => withToken(cluster, (token) => readSshKeys({ client, token, cluster })),
     sshPrivateKey: async ({ cluster, address }) => sshKeyFor(cluster, await readSshSecret(cluster), address),
   };
+}
+
+/**
+ * Lets concurrent callers for the same cluster share one read. For example, 1,000 simultaneous SSH logins read the key from Vault once.
+ */
+export function singleFlightByCluster<T>(read: (cluster: string) => Promise<T>): (cluster: string) => Promise<T> {
+  const inFlight = new Map<string, Promise<T>>();
+  return (cluster) => {
+    const known = inFlight.get(cluster);
+    if (known !== undefined) return known;
+    const reading = read(cluster).finally(() => inFlight.delete(cluster));
+    inFlight.set(cluster, reading);
+    return reading;
+  };
+}
+
+/** How long certificates are kept after they expire. This allows for clock skew, and lets people look up recently expired certificates. */
+const safetyBuffer = '72h';
+
+/** Makes Vault delete expired certificates and revocations of one CA, in the background. Idempotent. */
+async function tidyAuthority({ client, token, cluster, authority }: AuthorityCall): Promise<void> {
+  const body = { tidy_cert_store: true, tidy_revoked_certs: true, safety_buffer: safetyBuffer };
+  await client.write({ path: `${authorityMount(cluster, authority)}/tidy`, token, body, shape: z.unknown() });
 }

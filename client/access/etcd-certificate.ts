@@ -1,11 +1,17 @@
+import { requireSafeEtcdUser } from '../../cluster/access/etcd-user.ts';
+import { certificateRequest } from '../../cluster/certificates/catalogue.ts';
 import type { CertificateRequest } from '../../cluster/certificates/certificate.ts';
 import { trustedIssuers } from '../../cluster/certificates/trust.ts';
 import { endpoint, ports } from '../../cluster/components/endpoint.ts';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { controlPlanes } from '../../cluster/declaration/nodes.ts';
+import type { ClusterOptions } from '../cli/options.ts';
+import { askForEtcdUser } from '../session/ask-worker.ts';
+import { chosenCluster } from '../session/cluster-name.ts';
 import { operatorName } from '../session/operator.ts';
 import type { Session } from '../session/session.ts';
 import { stderr, stdout } from '../terminal/terminal.ts';
+import { acceptedDeclaration } from './kubeconfig.ts';
 
 interface EtcdCertificateRequest {
   declaration: Declaration;
@@ -42,4 +48,34 @@ export async function issueAndPrintEtcdCertificate(
   stdout.write(`${JSON.stringify({ endpoints, user, ca, cert: certificate, key: privateKey, notAfter }, null, 2)}\n`);
   if (stdout.isTTY)
     stderr.write(`valid until ${notAfter}. To save the certificate: umask 077; cke-client etcd … > FILE\n`);
+}
+
+/** `cke-client etcd root-cert`: issues a certificate for the etcd user `root`, for troubleshooting. It is valid for two hours. */
+export async function issueEtcdRootCertificate(session: Session, options: ClusterOptions): Promise<void> {
+  const declaration = await acceptedDeclaration(session, await chosenCluster(session, options));
+  const request = certificateRequest({ kind: 'etcd-root', declaration });
+  await issueAndPrintEtcdCertificate(session, { declaration, request });
+}
+
+/** `ttl` is the certificate's lifetime in hours. */
+type AddOptions = ClusterOptions & { prefix: string; role?: string; ttl?: number };
+
+/** `cke-client etcd user add NAME --prefix P`: creates an application's etcd user, and prints its certificate. */
+export async function addEtcdUser(
+  session: Session,
+  user: string,
+  { prefix, role = user, ttl, ...options }: AddOptions,
+): Promise<void> {
+  requireSafeEtcdUser({ user, role, prefix });
+  const cluster = await chosenCluster(session, options);
+  const declaration = await acceptedDeclaration(session, cluster);
+  const request = certificateRequest({
+    kind: 'etcd-user',
+    declaration,
+    user,
+    ...(ttl !== undefined && { ttlHours: ttl }),
+  });
+  await askForEtcdUser(await session.temporal(), { cluster, user, role, prefix });
+  stderr.write(`${cluster}: ${user} may read and write the keys under ${prefix} (role ${role})\n`);
+  await issueAndPrintEtcdCertificate(session, { declaration, request });
 }

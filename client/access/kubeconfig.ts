@@ -1,4 +1,6 @@
 import { stringify } from 'yaml';
+import type { ClientCredentials } from '../../activities/access/own-credentials.ts';
+import { openResponse } from '../../activities/http.ts';
 import { declarationOf } from '../../activities/reconcile/declarations.ts';
 import { certificateRequest } from '../../cluster/certificates/catalogue.ts';
 import { trustedIssuers } from '../../cluster/certificates/trust.ts';
@@ -7,10 +9,9 @@ import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { administratorsGroup, defaultsOf } from '../../cluster/declaration/defaults.ts';
 import { controlPlanes } from '../../cluster/declaration/nodes.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { missingRightsWarning } from './missing-rights-warning.ts';
+import type { ClusterOptions } from '../cli/options.ts';
 import { chosenCluster } from '../session/cluster-name.ts';
 import { operatorName } from '../session/operator.ts';
-import type { ClusterOptions } from '../cli/options.ts';
 import type { Session } from '../session/session.ts';
 import { stderr, stdout } from '../terminal/terminal.ts';
 
@@ -116,3 +117,26 @@ export function kubeconfigText({ cluster, server, user, authority, certificate, 
 function base64(text: string): string {
   return Buffer.from(text).toString('base64');
 }
+
+/** Milliseconds to wait for the API server, which may be unreachable from this machine. */
+const timeoutMs = 2_000;
+
+const bindingPath = `/apis/rbac.authorization.k8s.io/v1/clusterrolebindings/${administratorsGroup}`;
+
+/**
+ * Tests the rights of a client certificate in the group `cke:administrators`: tries to read the group's ClusterRoleBinding with it.
+ * Returns a warning if the request is forbidden. Returns undefined otherwise, including when no API server answers at `server`.
+ */
+export async function missingRightsWarning(
+  server: string,
+  credentials: ClientCredentials,
+): Promise<string | undefined> {
+  const request = { tls: credentials, timeoutMilliseconds: timeoutMs };
+  const response = await openResponse(new URL(bindingPath, server), request).catch(() => undefined);
+  return response?.resume().statusCode === 403 ? missingBindingWarning : undefined;
+}
+
+const missingBindingWarning =
+  `this kubeconfig has no rights: the ClusterRoleBinding ${administratorsGroup} is missing, or names other groups. ` +
+  'The manager creates the binding as soon as an API server is up, and restores it at each reconcile. ' +
+  'Until then, use: cke-client kubeconfig --group system:masters';

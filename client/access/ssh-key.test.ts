@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { ServerOutcome } from '../../activities/contracts/access.ts';
 import type { SshKeyStage } from '../../activities/access/vault/ssh-keys.ts';
-import { rotateSshKey, type SshKeyDeps } from './ssh-key.ts';
+import { rotateSshKey, type SshKeyDeps } from './ssh-rotate-key.ts';
 
 /** A fake of Vault and of one server with its authorised SSH keys. */
 class FakeSshKeyDeps implements SshKeyDeps {

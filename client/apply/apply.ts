@@ -1,36 +1,38 @@
 import { basename } from 'node:path';
+import { clustersWithCredentials } from '../../activities/manager/payloads/key-file.ts';
+import { openPayloadKeyring } from '../../activities/manager/payloads/open.ts';
 import { declarationWithoutTrustedCas } from '../../activities/reconcile/declarations.ts';
 import type { StoredDeclaration } from '../../activities/store/declarations.ts';
+import { requireUnchanged, type SavedPlan } from '../../cluster/apply/saved-plan.ts';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
+import { changesBetween } from '../../cluster/declaration/differences.ts';
 import { problemText } from '../../cluster/declaration/problems/problem-text.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { requireUnchanged, type SavedPlan } from '../../cluster/apply/saved-plan.ts';
-import { changeProblems } from './change-rules.ts';
-import { changesBetween } from '../../cluster/declaration/differences.ts';
-import { requireSameClusterName } from '../session/cluster-name.ts';
 import type { ExitCode } from '../cli/exit-codes.ts';
-import { confirmHostKeys } from '../nodes/confirm-host-keys.ts';
-import { type FileOptions, givenFile } from '../cli/given-file.ts';
-import { checkInitialised } from './initialised.ts';
-import { warnIfInventorySyncStops } from '../inventory/inventory-sync-warning.ts';
+import { givenFile, type FileOptions } from '../cli/given-file.ts';
+import { isYes } from '../cli/is-yes.ts';
+import type { LostOptions } from '../cli/lost-machines.ts';
+import type { ClusterOptions, OutputOptions, WaitOptions, YesOptions } from '../cli/options.ts';
 import {
-  type GivenDeclaration,
   validateDeclarationFile,
   readGivenDeclaration,
   fileRefusedError,
+  type GivenDeclaration,
 } from '../declaration/validated-file.ts';
+import { warnIfInventorySyncStops } from '../inventory/inventory-sync-warning.ts';
+import { ensureSchedules } from '../manager/schedules.ts';
+import { confirmHostKeys } from '../nodes/confirm-host-keys.ts';
+import { followTicket, requestAndFollow } from '../reconcile/reconcile.ts';
+import { addonChangeText, prepareAddons } from '../resources/addon-changes.ts';
 import { askPlan } from '../session/ask-worker.ts';
-import type { LostOptions } from '../cli/lost-machines.ts';
+import { requireSameClusterName } from '../session/cluster-name.ts';
 import { operatorName } from '../session/operator.ts';
-import type { ClusterOptions, OutputOptions, WaitOptions, YesOptions } from '../cli/options.ts';
+import { inSession } from '../session/session.ts';
+import type { Session } from '../session/session.ts';
+import { askPerson, stderr } from '../terminal/terminal.ts';
+import { changeProblems } from './change-rules.ts';
 import { acceptPlannedDeclaration, requestSavedPlan } from './planned-change.ts';
 import { readPlan } from './saved-plan-file.ts';
-import { ensureSchedules } from '../manager/schedules.ts';
-import { inSession, type Session } from '../session/session.ts';
-import { isYes } from '../cli/is-yes.ts';
-import { askPerson, stderr } from '../terminal/terminal.ts';
-import { addonChangeText, prepareAddons } from '../resources/addon-changes.ts';
-import { followTicket, requestAndFollow } from '../reconcile/reconcile.ts';
 
 type ApplyOptions = ClusterOptions &
   OutputOptions &
@@ -168,4 +170,22 @@ function notConfirmedError(message: string): CkeError {
     fix: 'answer yes, or add --yes',
     remedy: 'never',
   });
+}
+
+/**
+ * Called before a cluster's first declaration is applied. Warns if `cke-client init` has not run for the cluster on this machine. This is
+ * only a warning, because the Temporal worker's machine may have the cluster's credentials.
+ * @throws CkeError NotInitialised if this machine has no key to encrypt Temporal payloads, and so can't send any request to the worker
+ */
+export async function checkInitialised(session: Pick<Session, 'settings' | 'vault'>, cluster: string): Promise<void> {
+  const { settings } = session;
+  // A machine that logs in to Vault with a certificate has no per-cluster credentials.
+  if (settings.vault.cert_file !== undefined) return;
+  const known = await clustersWithCredentials(settings.credentials_directory);
+  if (known.includes(cluster)) return;
+  const typoHint = known.length === 0 ? '' : ` If you meant ${known.join(' or ')}, correct the name in the file.`;
+  stderr.write(
+    `warning: ${cluster} was not initialised on this machine.${typoHint} A new cluster needs: cke-client init ${cluster}\n`,
+  );
+  await openPayloadKeyring({ settings, vault: session.vault() }).current();
 }

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { writeAppRoleCredentials } from '../../activities/vault/credentials.ts';
-import { checkInitialised } from './initialised.ts';
+import { checkInitialised } from './apply.ts';
 import type { Session } from '../session/session.ts';
 
 test('a new cluster is refused if init has never run; if init ran only for another cluster, a warning names that cluster', async () => {

@@ -23,7 +23,7 @@ export function etcdCommand(): Command {
 function etcdBackupCommand(): Command {
   const command = new Command('backup')
     .description('take a snapshot of etcd now, verify it, and store it in the declared location')
-    .action(lazySessionAction(async () => (await import('./etcd-backup.ts')).backUpEtcd));
+    .action(lazySessionAction(async () => (await import('./etcd-backups.ts')).backUpEtcd));
   withWait(command, { byDefault: 'waits', help: 'return as soon as the backup has begun' });
   return withExamples(withOutput(withCluster(command)), [
     'cke-client etcd backup',
@@ -47,7 +47,7 @@ function etcdDrillCommand(): Command {
     .description(
       'restore the newest snapshot into a temporary etcd on the manager, and compare its keys with the cluster’s',
     )
-    .action(lazySessionAction(async () => (await import('./etcd-drill.ts')).drillRestore));
+    .action(lazySessionAction(async () => (await import('./etcd-backups.ts')).drillRestore));
   return withExamples(withOutput(withCluster(command)), ['cke-client etcd drill']);
 }
 
@@ -74,7 +74,7 @@ function etcdRecoverCommand(): Command {
   const command = new Command('recover')
     .description('start etcd again from the data of one member; use only if etcd has permanently lost its quorum')
     .requiredOption('--from <node>', 'the control plane whose data are intact')
-    .action(lazySessionAction(async () => (await import('./etcd-recover.ts')).recoverEtcd));
+    .action(lazySessionAction(async () => (await import('./etcd-restore.ts')).recoverEtcd));
   withYes(command, 'stop the API servers without asking for confirmation');
   withWait(command, { byDefault: 'waits', help: 'return as soon as the request is recorded' });
   return withExamples(withOutput(withCluster(withDryRun(withLostOption(command)))), [
@@ -97,7 +97,7 @@ function addEtcdUserCommand(): Command {
         'how long the certificate is valid (default: as long as the cluster’s own certificates)',
       ).argParser(durationHours),
     )
-    .action(lazySessionAction(async () => (await import('../access/etcd-user-add.ts')).addEtcdUser));
+    .action(lazySessionAction(async () => (await import('../access/etcd-certificate.ts')).addEtcdUser));
   return withExamples(withCluster(command), [
     'umask 077; cke-client etcd user add backup --prefix /backup/ --ttl 720h > backup.json',
     'cke-client etcd user add reader --prefix /backup/ --role backup   # a second user of the same role',
@@ -107,7 +107,7 @@ function addEtcdUserCommand(): Command {
 function etcdRootCertCommand(): Command {
   const command = new Command('root-cert')
     .description("print a certificate for etcd's root user as JSON; it is valid for two hours")
-    .action(lazySessionAction(async () => (await import('../access/etcd-root-cert.ts')).issueEtcdRootCertificate));
+    .action(lazySessionAction(async () => (await import('../access/etcd-certificate.ts')).issueEtcdRootCertificate));
   return withExamples(withCluster(command), [
     'umask 077; cke-client etcd root-cert > root.json',
     'for part in ca cert key; do jq -r .$part root.json > root.$part; done',

@@ -1,17 +1,18 @@
+import type { FileCheck } from '../../activities/contracts/operations.ts';
 import {
   certificatesNeedAttention,
   type CertificatesView,
   type CertificateView,
   type CertificateScope,
 } from '../../cluster/certificates/view.ts';
-import { certificateScope, type ScopeOptions } from './certificate-scope.ts';
-import { chosenCluster } from '../session/cluster-name.ts';
 import { exitCodes, type ExitCode } from '../cli/exit-codes.ts';
-import { askCertificates } from '../session/ask-worker.ts';
 import type { ClusterOptions, OutputOptions } from '../cli/options.ts';
+import { askCertificates, askFileCheck } from '../session/ask-worker.ts';
+import { chosenCluster } from '../session/cluster-name.ts';
+import type { Session } from '../session/session.ts';
 import { duration, print, table } from '../terminal/output.ts';
 import { paintFor, type Paint } from '../terminal/paint.ts';
-import type { Session } from '../session/session.ts';
+import { certificateScope, type ScopeOptions } from './certificate-scope.ts';
 
 type ListOptions = ClusterOptions & OutputOptions & ScopeOptions;
 
@@ -54,4 +55,30 @@ function rowOf(
     subject,
     sans.join(' '),
   ];
+}
+
+type CheckOptions = ClusterOptions & OutputOptions & { node?: string };
+
+/**
+ * `cke-client certificates check`: compares the files on the nodes with what was installed. Exit code 3 when a file is damaged (the next
+ * operation repairs it) or a node can't be reached.
+ */
+export async function checkCertificates(session: Session, options: CheckOptions): Promise<ExitCode> {
+  const cluster = await chosenCluster(session, options);
+  const { node } = options;
+  const input = { cluster, ...(node !== undefined && { node }) };
+  const checks = await askFileCheck(await session.temporal(), input);
+  print({ data: checks, format: options.output, asText: (data) => checksText(data, paintFor()) });
+  return checks.every(hasIntactFiles) ? exitCodes.ok : exitCodes.attention;
+}
+
+const hasIntactFiles = (one: FileCheck): boolean => one.state === 'checked' && one.damage.length === 0;
+
+function checksText(checks: FileCheck[], paint: Paint): string {
+  const lines = checks.flatMap((one) => {
+    if (one.state === 'unknown') return [`${paint.yellow('not known')}  ${one.node}: ${one.because}`];
+    if (one.damage.length === 0) return [`${paint.green('intact')}     ${one.node}`];
+    return one.damage.map((sentence) => `${paint.red('damaged')}    ${one.node}: ${sentence}`);
+  });
+  return `${lines.join('\n')}\n\nNext: ${checks.every(hasIntactFiles) ? 'cke-client status' : 'cke-client reconcile --wait'}`;
 }

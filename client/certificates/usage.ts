@@ -27,7 +27,7 @@ function checkCertificatesCommand(): Command {
   const command = new Command('check')
     .description('compare certificates, keys and other files on the nodes with what was installed')
     .addOption(new Option('--node <name>', 'only on this node'))
-    .action(lazySessionAction(async () => (await import('./certificates-check.ts')).checkCertificates));
+    .action(lazySessionAction(async () => (await import('./certificates-list.ts')).checkCertificates));
   return withExamples(withOutput(withCluster(command)), [
     'cke-client certificates check',
     'cke-client certificates check --node cp-1 && echo ok || cke-client reconcile --wait',

@@ -1,7 +1,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
 import { program } from '../program.ts';
-import { completionScript } from './scripts.ts';
+import { completionScript } from './completion.ts';
 import { flagValues } from './tree.ts';
 
 /** Each case has the words that the user typed (the last word is unfinished), and the expected completions. */

@@ -1,15 +1,17 @@
 import { readFile } from 'node:fs/promises';
 import process from 'node:process';
 import { text } from 'node:stream/consumers';
-import { minors } from '../../cluster/declaration/versions/minors.ts';
+import { stringify } from 'yaml';
+import { isMapping } from '../../cluster/declaration/mapping.ts';
 import {
-  type DeclarationParseResult,
   peekNameAndVersion,
   parseDeclaration,
+  type DeclarationParseResult,
 } from '../../cluster/declaration/parse/parse.ts';
+import { readYaml } from '../../cluster/declaration/parse/yaml-document.ts';
+import { minors } from '../../cluster/declaration/versions/minors.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import { describeFileError } from '../../cluster/file-errors.ts';
-import { unwrapValidateOutput } from './printed-declaration.ts';
 
 /**
  * Validates a declaration without a server. Offline, the Kubernetes version that an existing cluster runs is unknown. So a
@@ -50,4 +52,19 @@ export function utf16Decoded(bytes: Uint8Array): string | Uint8Array {
   if (first === 0xff && second === 0xfe) return new TextDecoder('utf-16le').decode(bytes);
   if (first === 0xfe && second === 0xff) return new TextDecoder('utf-16be').decode(bytes);
   return bytes;
+}
+
+/**
+ * Turns the output of `validate --output yaml` (or json) back into a declaration. Node names are dropped, because they are derived from
+ * other fields. Any other text is returned unchanged.
+ */
+export function unwrapValidateOutput(source: string | Uint8Array): string | Uint8Array {
+  const parsed = readYaml(source);
+  if (parsed.outcome === 'refused') return source;
+  const { outcome, declaration } = parsed.value;
+  if (outcome !== 'accepted' || !isMapping(declaration)) return source;
+  const nodes = Array.isArray(declaration['nodes']) ? declaration['nodes'].filter(isMapping) : [];
+  const withoutNodeNames = { ...declaration, nodes: nodes.map(({ name: _name, ...node }) => node) };
+  // YAML 1.1 output quotes strings such as `yes`, which some parsers would otherwise read as booleans.
+  return stringify(withoutNodeNames, { lineWidth: 0, version: '1.1' });
 }

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { parseDeclaration } from '../../cluster/declaration/parse/parse.ts';
-import { unwrapValidateOutput } from './printed-declaration.ts';
+import { unwrapValidateOutput } from './declaration-file.ts';
 
 const folders = ['../../examples/', '../../test/fixtures/accepted-declarations/'].map(
   (path) => new URL(path, import.meta.url),

@@ -3,7 +3,7 @@ import { shellWord } from '../../cluster/nodes/needs/unmet-requirement.ts';
 import { lazyAction } from '../cli/action.ts';
 import { addressesIn } from '../cli/arguments.ts';
 import { withFileOption } from '../cli/given-file.ts';
-import { withExamples, withYes } from '../cli/options.ts';
+import { withExamples, withYes, withOutput } from '../cli/options.ts';
 
 export function newCommand(): Command {
   const command = new Command('new')
@@ -34,4 +34,17 @@ function addAddresses(text: string, before: string[] = []): string[] {
       `put the file before the lists: cke-client new ${shellWord(text)} --control-planes 10.0.0.11`,
     );
   return [...before, ...addressesIn(text)];
+}
+
+export function validateCommand(): Command {
+  const command = new Command('validate')
+    .description('check a declaration and report all problems at once; needs no server')
+    .usage('[options] <file>')
+    .argument('[file]', 'cluster.yaml, or - for standard input')
+    .action(lazyAction(async () => (await import('./validate.ts')).validate));
+  return withExamples(withOutput(withFileOption(command)), [
+    'cke-client validate cluster.yaml',
+    'cke-client validate cluster.yaml --output json',
+    'cke-client validate cluster.yaml --output yaml   # every default filled in; the output is valid input',
+  ]);
 }

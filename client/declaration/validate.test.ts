@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { defaultKubernetesVersion } from '../../cluster/declaration/versions/minors.ts';
 import { document } from '../../cluster/declaration/testing/minimal.ts';
-import { validateCommand } from './validate.usage.ts';
+import { validateCommand } from './usage.ts';
 
 const example = new URL('../../examples/demo.yaml', import.meta.url).pathname;
 

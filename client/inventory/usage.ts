@@ -26,7 +26,7 @@ function setInventoryCommand(): Command {
   const command = new Command('set')
     .description('store a template: a cluster.yaml whose nodes come from an inventory')
     .argument('<template>', 'template.yaml, or - for standard input')
-    .action(lazySessionAction(async () => (await import('./inventory-set.ts')).setTemplate));
+    .action(lazySessionAction(async () => (await import('./inventory.ts')).setTemplate));
   return withExamples(withOutput(withConfig(command)), ['cke-client inventory set template.yaml']);
 }
 

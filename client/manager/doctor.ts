@@ -1,29 +1,31 @@
+import { managerCertificates, type ManagerCertificate } from '../../activities/manager/manager-certificates.ts';
 import { shortList } from '../../cluster/components/drift-text.ts';
 import { kubeletSeesHost } from '../../cluster/components/specs/kubelet.ts';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { defaultsOf } from '../../cluster/declaration/defaults.ts';
 import { minorRefusingOldRuntimes } from '../../cluster/declaration/versions/minors.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { type OldRuntime, upgradeCommand } from '../../cluster/nodes/needs/old-runtimes.ts';
+import { upgradeCommand, type OldRuntime } from '../../cluster/nodes/needs/old-runtimes.ts';
 import type { NetworkHealth } from '../../cluster/resources/built-in/pod-health.ts';
 import { endOfSupportText, runningVersion, supportOf } from '../../cluster/upgrades/support.ts';
 import type { NodeView } from '../../cluster/view.ts';
-import { type CheckResult, runCheck, checkLine } from './checks.ts';
-import { chosenCluster } from '../session/cluster-name.ts';
-import { clientSettings, clientSettingsPath } from '../session/contexts.ts';
+import { acceptedDeclaration } from '../access/kubeconfig.ts';
 import { exitCodes, type ExitCode } from '../cli/exit-codes.ts';
-import { type ClusterOptions, namedCluster, type OutputOptions } from '../cli/options.ts';
-import { count, print } from '../terminal/output.ts';
-import { paintFor } from '../terminal/paint.ts';
+import { namedCluster, type ClusterOptions, type OutputOptions } from '../cli/options.ts';
 import { kmsChecks, kmsPluginChecks } from '../encryption/kms-checks.ts';
 import { askView } from '../session/ask-worker.ts';
-import { checkManagerCertificates } from './manager-certificates.ts';
-import { missingSearchAttributes } from './search-attributes.ts';
-import { inSession, type Session } from '../session/session.ts';
-import { withManagerAddresses } from '../session/tunnel.ts';
-import { acceptedDeclaration } from '../access/kubeconfig.ts';
+import { chosenCluster } from '../session/cluster-name.ts';
+import { clientSettings, clientSettingsPath } from '../session/contexts.ts';
+import { inSession } from '../session/session.ts';
+import type { Session } from '../session/session.ts';
 import { requireWorker, workersOf } from '../session/temporal.ts';
+import { withManagerAddresses } from '../session/tunnel.ts';
+import { count, print } from '../terminal/output.ts';
+import { paintFor } from '../terminal/paint.ts';
 import { stdout } from '../terminal/terminal.ts';
+import { runCheck, checkLine } from './checks.ts';
+import type { CheckResult } from './checks.ts';
+import { missingSearchAttributes } from './search-attributes.ts';
 
 type DoctorOptions = ClusterOptions & OutputOptions;
 
@@ -225,4 +227,42 @@ async function checkNode({ name, address, reachable, ready }: NodeView): Promise
     message: reachable.because,
   };
   throw new CkeError({ code, message, node: name, fix, remedy: 'retry' });
+}
+
+const check = 'certificates';
+
+const day = 86_400_000;
+
+/** When deploy/prepare.sh runs, it renews the certificates that expire within 30 days. */
+const renewalWindowMs = 30 * day;
+
+/** The `cke-client doctor` check of the manager's own certificates, which are not renewed automatically. */
+async function checkManagerCertificates({ settings, person }: Session): Promise<CheckResult> {
+  const client = 'cke-client';
+  try {
+    const found = await managerCertificates(settings, client);
+    // Skip the client certificate of a person's login: it is short-lived by design, so a warning about it would be noise.
+    const toCheck = person === undefined ? found : found.filter(({ owner }) => owner !== client);
+    return certificateExpiryCheck(toCheck, Date.now());
+  } catch {
+    return {
+      check,
+      state: 'skipped',
+      because: 'the files that etcd.cert_file and etcd.key_file point to can’t be used',
+    };
+  }
+}
+
+/** Warns if any certificate expires within 30 days. `now` is in milliseconds since 1970. Pure. */
+export function certificateExpiryCheck(certificates: readonly ManagerCertificate[], now: number): CheckResult {
+  const [earliest] = certificates.toSorted((a, b) => a.notAfter.getTime() - b.notAfter.getTime());
+  if (earliest === undefined)
+    return { check, state: 'skipped', because: 'none of the manager’s servers presents a certificate' };
+  const remainingMs = earliest.notAfter.getTime() - now;
+  const expiry = `${remainingMs < 0 ? 'ended' : 'ends'} on ${earliest.notAfter.toISOString().slice(0, 10)}`;
+  const detail = `the manager's own certificates are valid; the earliest ${expiry}`;
+  if (remainingMs > renewalWindowMs) return { check, state: 'ok', detail };
+  const because = `the certificate of ${withManagerAddresses(earliest.owner)} ${expiry}`;
+  const fix = 'renew it on the manager: docs/manager/manager-care.md, "Certificates of the manager"';
+  return { check, state: 'ok', detail: because, warning: { because, fix } };
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { certificateExpiryCheck } from './manager-certificates.ts';
+import { certificateExpiryCheck } from './doctor.ts';
 
 const now = Date.parse('2026-01-01T00:00:00Z');
 const inDays = (days: number) => new Date(now + days * 86_400_000);

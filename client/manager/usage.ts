@@ -1,8 +1,8 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
+import { lazyAction, lazySessionAction } from '../cli/action.ts';
 import { networkArgument } from '../cli/arguments.ts';
-import { vaultTokenNote, withConfig, withExamples, withOutput } from '../cli/options.ts';
+import { vaultTokenNote, withConfig, withExamples, withOutput, withCluster, withYes } from '../cli/options.ts';
 import { withVaultToken } from '../session/vault-token.ts';
-import { lazyAction } from '../cli/action.ts';
 
 export function initCommand(): Command {
   const command = new Command('init')
@@ -54,4 +54,76 @@ function collectKeys(text: string, before: Record<string, string>): Record<strin
   if (address === undefined || file === undefined || address === '' || file === '' || rest.length > 0)
     throw new InvalidArgumentError('want ADDRESS=FILE, e.g. 10.0.0.14=./special-key.');
   return { ...before, [address]: file };
+}
+
+export function doctorCommand(): Command {
+  const command = new Command('doctor')
+    .description('check everything that the manager needs, and suggest a fix for each problem')
+    .action(lazyAction(async () => (await import('./doctor.ts')).runDoctor));
+  return withExamples(withOutput(withCluster(command)), [
+    'cke-client doctor',
+    'cke-client doctor --output json | jq \'.[] | select(.state == "bad")\'',
+  ]);
+}
+
+/** `cke-client vault …`: the manager's own access to Vault. */
+export function vaultCommand(): Command {
+  const command = new Command('vault')
+    .description("manage the manager's own access to Vault")
+    .addCommand(rotateSecretIdCommand())
+    .addCommand(revokeAccessCommand())
+    .addCommand(rotatePayloadKeyCommand());
+  return withExamples(command, ['cke-client vault rotate-secret-id --cluster prod']);
+}
+
+function rotateSecretIdCommand(): Command {
+  const command = new Command('rotate-secret-id')
+    .description('replace the secret-id of this machine, and destroy the old one')
+    .action(lazySessionAction(async () => (await import('./vault.ts')).rotateSecretId));
+  return withExamples(withCluster(command), ['cke-client vault rotate-secret-id --cluster prod']);
+}
+
+function revokeAccessCommand(): Command {
+  const command = new Command('revoke-access')
+    .summary("revoke all logins of the Temporal worker's AppRole")
+    .description(
+      `revoke every secret-id and every token of the Temporal worker's AppRole, and give this machine a new secret-id
+
+Use this command if a secret-id may have been stolen. The thief may have created more secret-ids, which rotate-secret-id does not revoke.
+
+${vaultTokenNote}`,
+    )
+    .action(lazySessionAction(async () => (await import('../access/vault-revoke-access.ts')).revokeAccess));
+  command.option(
+    '--login <person>',
+    "revoke only this person's logins; applies to all clusters unless --cluster is given",
+  );
+  withYes(command, 'do not ask before revoking the logins');
+  return withExamples(withCluster(withVaultToken(command)), [
+    'cke-client vault revoke-access --cluster prod',
+    'cke-client vault revoke-access --login alice --vault-token-stdin < ~/.vault-token',
+  ]);
+}
+
+function rotatePayloadKeyCommand(): Command {
+  const command = new Command('rotate-payload-key')
+    .summary('encrypt payloads for Temporal with a new key')
+    .description(
+      `encrypt payloads for Temporal with a new key; old keys are kept, to decrypt old payloads\n\n${vaultTokenNote}`,
+    )
+    .action(lazySessionAction(async () => (await import('./vault.ts')).runPayloadKeyRotation));
+  return withExamples(withConfig(withVaultToken(command)), ['cke-client vault rotate-payload-key']);
+}
+
+export function webUiCommand(): Command {
+  const command = new Command('web-ui')
+    .summary("print a link that shows Temporal's Web UI with decrypted data")
+    .description(
+      "print a link to Temporal's Web UI. Temporal's data is encrypted; the link lets your browser show the data decrypted for 12 hours",
+    )
+    .action(lazySessionAction(async () => (await import('./web-ui.ts')).printLink));
+  return withExamples(withConfig(command), [
+    'cke-client web-ui',
+    'temporal workflow list --codec-endpoint "$(cke-client web-ui)"',
+  ]);
 }

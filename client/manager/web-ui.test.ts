@@ -7,7 +7,7 @@ import { writeKeyFile } from '../../activities/manager/payloads/key-file.ts';
 import { createPayloadKeyring } from '../../activities/manager/payloads/keyring.ts';
 import { isValidPass } from '../../activities/manager/payloads/pass.ts';
 import { codeOf } from '../../test/fixtures/code-of.ts';
-import { webUiCommand } from './web-ui.usage.ts';
+import { webUiCommand } from './usage.ts';
 import { sshForwardCommand } from './web-ui.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'cke-web-ui-'));

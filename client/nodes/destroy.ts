@@ -1,17 +1,17 @@
-import type { Destruction } from '../../cluster/nodes/destruction.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { destructionProgress, type DestroyCluster, type DestructionProgress } from '../../workflows/contracts.ts';
+import type { Destruction } from '../../cluster/nodes/destruction.ts';
+import { destructionProgress } from '../../workflows/contracts.ts';
+import type { DestroyCluster, DestructionProgress } from '../../workflows/contracts.ts';
+import { requireTypedName, type ConfirmOptions } from '../cli/confirm-cluster-name.ts';
+import { exitCodes, type ExitCode } from '../cli/exit-codes.ts';
+import type { ClusterOptions, OutputOptions, WaitOptions } from '../cli/options.ts';
 import { startCampaign, type CampaignHandle } from '../session/campaign.ts';
 import { chosenClusterEvenIfDestroyed } from '../session/cluster-name.ts';
-import { destroyedText, newProgressLines } from './destruction-text.ts';
-import { exitCodes, type ExitCode } from '../cli/exit-codes.ts';
 import { followCampaign } from '../session/follow-campaign.ts';
 import { operatorName } from '../session/operator.ts';
-import type { ClusterOptions, OutputOptions, WaitOptions } from '../cli/options.ts';
-import { print } from '../terminal/output.ts';
 import type { Session } from '../session/session.ts';
 import { requireWorker } from '../session/temporal.ts';
-import { type ConfirmOptions, requireTypedName } from '../cli/confirm-cluster-name.ts';
+import { print, count } from '../terminal/output.ts';
 
 type DestroyOptions = ClusterOptions & OutputOptions & ConfirmOptions & WaitOptions & { purge?: true };
 
@@ -74,3 +74,31 @@ async function follow(
 
 const destructionStartedText = (cluster: string) =>
   `${cluster} is being destroyed.\nNext: cke-client destroy --cluster ${cluster} shows the progress`;
+
+/** Returns the progress lines of `destroy` that are new since `before`. Each node is reported once, as cleaned or as not cleaned. */
+function newProgressLines(before: DestructionProgress | undefined, current: DestructionProgress): string[] {
+  const known = new Set([...(before?.cleaned ?? []), ...(before?.left ?? []).map(({ node }) => node)]);
+  const isNewStage = current.stage !== before?.stage && current.stage !== 'beginning' && current.stage !== 'done';
+  return [
+    ...current.cleaned.filter((node) => !known.has(node)).map((node) => `✓ ${node} is clean`),
+    ...current.left
+      .filter(({ node }) => !known.has(node))
+      .map(({ node, because }) => `! ${node} was not cleaned: ${because}`),
+    ...(isNewStage ? [`cleaning the ${current.stage}`] : []),
+  ];
+}
+
+/** Formats the result of `destroy`, including the places where data remains. */
+function destroyedText(cluster: string, { cleaned, left, data }: DestructionProgress): string {
+  const uncleanedLines = left.map(({ node, because }) => `  ${node}: ${because}`);
+  const trashNote = data === 'trash' ? ['etcd’s data is kept in /var/lib/<volume>/trash on each control plane.'] : [];
+  return [
+    `${cluster} is destroyed: ${count(cleaned.length, 'node')} clean${left.length === 0 ? '.' : `, ${count(left.length, 'node')} not:`}`,
+    ...uncleanedLines,
+    ...trashNote,
+    'Running pods may keep running until their node reboots. The CAs and secrets in Vault and the history are kept.',
+    left.length === 0
+      ? 'Next: cke-client apply cluster.yaml builds a new cluster under this name'
+      : `Next: cke-client destroy --cluster ${cluster}, when these nodes are reachable again`,
+  ].join('\n');
+}

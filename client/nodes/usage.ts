@@ -1,7 +1,9 @@
-import { Command } from 'commander';
-import { withFileOption } from '../cli/given-file.ts';
-import { withCluster, withConfig, withExamples, withOutput, withYes } from '../cli/options.ts';
+import { Command, Option } from 'commander';
 import { lazyAction, lazySessionAction } from '../cli/action.ts';
+import { ipAddressArgument } from '../cli/arguments.ts';
+import { withConfirm } from '../cli/confirm-cluster-name.ts';
+import { withFileOption } from '../cli/given-file.ts';
+import { withCluster, withConfig, withExamples, withOutput, withYes, withWait } from '../cli/options.ts';
 
 export function nodesCommand(): Command {
   const command = new Command('nodes')
@@ -41,4 +43,30 @@ Finally, it shows the SSH host keys that are missing from cluster.yaml, and adds
     'cke-client nodes prepare cluster.yaml worker-4 --upgrade-runtime',
     'cke-client nodes prepare cluster.yaml --output json </dev/null   # only check',
   ]);
+}
+
+export function destroyCommand(): Command {
+  const command = new Command('destroy')
+    .description('stop and remove all components of the cluster on its nodes')
+    .option('--purge', "delete etcd's data at once, instead of moving it to a trash directory on each control plane")
+    .action(lazySessionAction(async () => (await import('./destroy.ts')).destroy));
+  withWait(command, { byDefault: 'waits', help: 'return as soon as the removal has begun' });
+  return withExamples(withOutput(withCluster(withConfirm(command))), [
+    'cke-client destroy --cluster staging',
+    'cke-client destroy --cluster staging --confirm staging --no-wait',
+  ]);
+}
+
+export function replaceCommand(): Command {
+  const command = new Command('replace')
+    .description('replace a node, dead or alive, with another machine')
+    .argument('<old>', 'name of the node to replace')
+    .requiredOption('--with <address>', 'IP address of the new machine', ipAddressArgument)
+    .option('--hostname <name>', 'Kubernetes node name of the new machine (default: its address)')
+    .option('--ssh-user <name>', 'SSH user of the new machine (default: the old node’s user)')
+    .addOption(new Option('--user <name>', 'former name of --ssh-user').hideHelp())
+    .action(lazySessionAction(async () => (await import('./replace.ts')).replace));
+  withYes(command, 'do not ask about the host key of a new control plane');
+  withWait(command, { byDefault: 'waits', help: 'return as soon as the declaration has the new node' });
+  return withExamples(withOutput(withCluster(command)), ['cke-client replace cp-2 --with 10.0.0.17 --hostname cp-7']);
 }

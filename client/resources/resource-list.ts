@@ -1,10 +1,10 @@
 import { describeResource } from '../../cluster/resources/user/resource-key.ts';
-import { chosenCluster } from '../session/cluster-name.ts';
 import { exitCodes, type ExitCode } from '../cli/exit-codes.ts';
 import type { ClusterOptions, OutputOptions } from '../cli/options.ts';
-import { ago, print, table } from '../terminal/output.ts';
-import { statesOf, type ResourceState } from './states.ts';
+import { chosenCluster } from '../session/cluster-name.ts';
 import type { Session } from '../session/session.ts';
+import { ago, print, table, yamlText } from '../terminal/output.ts';
+import { statesOf, findNamedResource, type ResourceState } from './states.ts';
 
 type ListOptions = ClusterOptions & OutputOptions;
 
@@ -32,4 +32,18 @@ function listText(states: ResourceState[]): string {
     because ?? '',
   ]);
   return table({ columns: ['resource', 'state', 'by', 'defined', 'because'], rows });
+}
+
+type GetOptions = ClusterOptions & OutputOptions;
+
+/** `cke-client resource get`: prints a stored definition. A Secret is printed without its data, which is kept in Vault. */
+export async function getResource(session: Session, kind: string, name: string, options: GetOptions): Promise<void> {
+  const cluster = await chosenCluster(session, options);
+  const defined = await session.store().resources.definitions(cluster);
+  const found = defined.get(findNamedResource([...defined.keys()], kind, name));
+  print({
+    data: found?.resource.object,
+    format: options.output,
+    asText: (object) => yamlText(object),
+  });
 }

@@ -61,7 +61,7 @@ function getResourceCommand(): Command {
     .description('print the definition of an object, without the data of a Secret')
     .argument('<kind>', 'e.g. Deployment, or Widget.example.com')
     .argument('<name>', '[NAMESPACE/]NAME')
-    .action(lazySessionAction(async () => (await import('./resource-get.ts')).getResource));
+    .action(lazySessionAction(async () => (await import('./resource-list.ts')).getResource));
   return withExamples(withOutput(withCluster(command)), ['cke-client resource get deployment web/api']);
 }
 

@@ -2,17 +2,18 @@ import type { Client } from '@temporalio/client';
 import type { Person } from '../../activities/access/new-login-text.ts';
 import { etcdCredentials } from '../../activities/manager/pem-files.ts';
 import type { Settings } from '../../activities/manager/settings.ts';
+import { version, versionOfWorker } from '../../activities/manager/version.ts';
 import { createStore, type Store } from '../../activities/store/store.ts';
 import { vaultClientOptionsOf } from '../../activities/vault/client.ts';
 import { readAppRoleCredentials, writeAppRoleCredentials } from '../../activities/vault/credentials.ts';
 import { createVault, type Vault, type VaultOptions } from '../../activities/vault/vault.ts';
 import type { ConnectionOptions } from '../cli/options.ts';
+import { stderr } from '../terminal/terminal.ts';
 import { clientSettings, loggedInPerson } from './contexts.ts';
 import { operatorName } from './operator.ts';
 import { storeWithRequester } from './store-with-requester.ts';
-import { connectTemporal } from './temporal.ts';
+import { connectTemporal, workersOf } from './temporal.ts';
 import { openTunnel } from './tunnel.ts';
-import { warnOfWorkerVersion } from './worker-version.ts';
 
 /** One command's connections to the manager's Temporal, etcd and Vault. Each connection is opened on first use. */
 export interface Session {
@@ -88,4 +89,26 @@ export function openVault(
     saveCredentials: (cluster, fresh) => writeAppRoleCredentials({ directory, cluster }, fresh),
     ...options,
   });
+}
+
+/** Longest wait for the workers' versions, in milliseconds. */
+const timeoutMilliseconds = 1_000;
+
+/** Prints a warning to standard error when all known workers have a different version than this client. Never fails. */
+async function warnOfWorkerVersion(client: Client): Promise<void> {
+  const workers = await client.connection
+    .withDeadline(Date.now() + timeoutMilliseconds, () => workersOf(client))
+    .catch(() => []);
+  const warning = versionWarning(version, workers);
+  if (warning !== undefined) stderr.write(`${warning}\n`);
+}
+
+/**
+ * Returns a warning if no worker has the client's version. One matching worker is enough, because after an upgrade Temporal keeps listing
+ * the old workers for some minutes.
+ */
+export function versionWarning(clientVersion: string, workers: string[]): string | undefined {
+  const versions = [...new Set(workers.flatMap((identity) => versionOfWorker(identity) ?? []))];
+  if (versions.length === 0 || versions.includes(clientVersion)) return undefined;
+  return `warning: this cke-client is version ${clientVersion}, but the manager's worker is version ${versions.join(' and ')}: install the same version of both`;
 }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { version, versionOfWorker, workerIdentity } from '../../activities/manager/version.ts';
-import { versionWarning } from './worker-version.ts';
+import { versionWarning } from './session.ts';
 
 test('a worker reports its version', () => {
   expect(versionOfWorker(workerIdentity({ host: 'manager', pid: 7 }))).toBe(version);

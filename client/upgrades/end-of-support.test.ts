@@ -3,8 +3,8 @@ import type { ClusterView } from '../../cluster/view.ts';
 import { askPlan, askView } from '../session/ask-worker.ts';
 import { inSession, type Session } from '../session/session.ts';
 import { checkNodes } from '../manager/doctor.ts';
-import { planCommand } from '../apply/plan.usage.ts';
-import { statusCommand } from '../reconcile/status.usage.ts';
+import { planCommand } from '../apply/usage.ts';
+import { statusCommand } from '../reconcile/usage.ts';
 
 vi.mock('../session/ask-worker.ts');
 vi.mock('../session/session.ts');

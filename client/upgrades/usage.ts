@@ -1,7 +1,7 @@
 import { Command } from 'commander';
+import { lazyAction } from '../cli/action.ts';
 import { withFileOption } from '../cli/given-file.ts';
 import { withCluster, withExamples, withOutput, withWait } from '../cli/options.ts';
-import { lazyAction } from '../cli/action.ts';
 
 export function imagesCommand(): Command {
   const images = new Command('images').description('manage the component images on the nodes');
@@ -17,4 +17,14 @@ export function imagesCommand(): Command {
     'cke-client images pull cluster.yaml --digests',
   ]);
   return withExamples(images.addCommand(pull), ['cke-client images pull cluster.yaml']);
+}
+
+export function versionsCommand(): Command {
+  const command = new Command('versions')
+    .description('list the Kubernetes versions with their end-of-support dates and node requirements; works offline')
+    .action(lazyAction(async () => (await import('./versions.ts')).showVersions));
+  return withExamples(withOutput(command), [
+    'cke-client versions',
+    "cke-client versions --output json | jq -r '.[] | select(.daysLeft > 60).tested'",
+  ]);
 }

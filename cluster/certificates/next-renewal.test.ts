@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { converged, requireObservedNode } from '../reconcile/testing/fleet.ts';
-import { secondsUntilRenewal } from './next-renewal.ts';
+import { secondsUntilRenewal } from './renewals.ts';
 
 const hour = 3_600_000;
 

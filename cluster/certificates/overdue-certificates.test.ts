@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { overdueCertificates } from './overdue-certificates.ts';
+import { overdueCertificates } from './renewals.ts';
 import { converged, requireObservedNode } from '../reconcile/testing/fleet.ts';
 
 const timeAfterDays = (count: number): string =>

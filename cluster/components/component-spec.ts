@@ -1,8 +1,10 @@
 import type { NodeDeclaration } from '../declaration/declaration.ts';
+import { defaultsOf } from '../declaration/defaults.ts';
 import { optionsOf } from '../declaration/pools.ts';
 import { components, componentInfo, type Component } from './component.ts';
-import { containerOf } from './container.ts';
+import { containerOf, bind } from './container.ts';
 import type { ComponentDefinition, ComponentContext, ComponentSwitches } from './definition.ts';
+import type { ComponentSpec, BindMount } from './spec.ts';
 import { etcdRivers } from './specs/etcd-rivers.ts';
 import { etcd } from './specs/etcd.ts';
 import { kubeApiserver } from './specs/kube-apiserver.ts';
@@ -11,9 +13,7 @@ import { kubeProxy } from './specs/kube-proxy.ts';
 import { kubeScheduler } from './specs/kube-scheduler.ts';
 import { kubelet } from './specs/kubelet.ts';
 import { rivers } from './specs/rivers.ts';
-import type { ComponentSpec } from './spec.ts';
 import { vaultKms } from './specs/vault-kms.ts';
-import { hardenedSpec } from './hardening.ts';
 
 export const componentDefinitions: Record<Component, ComponentDefinition> = {
   rivers,
@@ -54,4 +54,37 @@ export function shouldRunComponent(
   const rule = componentDefinitions[component].runs;
   if (rule !== 'always') return rule(declaration, node);
   return node.control_plane || componentInfo[component].runsOn === 'every node';
+}
+
+/**
+ * Restricts which host files the container sees and which capabilities it has. The restrictions depend on the version of the default
+ * settings, which the cluster declares in `defaults`.
+ */
+function hardenedSpec(spec: ComponentSpec, defaultsVersion: number): ComponentSpec {
+  const { visibleFiles, capabilities } = defaultsOf(defaultsVersion);
+  if (visibleFiles === 'of all components') return spec;
+  const allowedCapabilities = capabilities === 'as Docker has them' ? capabilities : capabilities[spec.component];
+  const mounts = spec.container.mounts.flatMap((mount) =>
+    mount.destination === spec.root ? ownFileMounts(spec) : [mount],
+  );
+  return {
+    ...spec,
+    container: {
+      ...spec.container,
+      mounts,
+      ...(allowedCapabilities !== 'as Docker has them' && { capabilities: allowedCapabilities }),
+    },
+  };
+}
+
+/**
+ * A component's files are stored in `.sets/<component>`. The component reads them through symlinks in other folders, which it may share
+ * with other components. To see renewed certificates, the container must mount both `.sets/<component>` and those folders. The symlinks
+ * of other components dangle inside the container.
+ */
+function ownFileMounts({ root, component, files }: ComponentSpec): BindMount[] {
+  const folders = files.map(({ path }) => path.slice(0, path.indexOf('/', root.length + 1)));
+  return [`${root}/.sets/${component}`, ...new Set(folders)].map((path) =>
+    bind(path, { access: 'ro', source_kind: 'required' }),
+  );
 }

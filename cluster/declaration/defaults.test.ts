@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { auditPolicyFinding } from './rules/audit-policy.ts';
+import { auditPolicyFinding } from './schema/options-schema.ts';
 import { newestDefaultsGeneration } from './defaults.ts';
 import { parseAcceptedDeclaration, parseDeclaration } from './parse/parse.ts';
 import { accepted, document, options, refused } from './testing/minimal.ts';

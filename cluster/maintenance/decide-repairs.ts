@@ -1,17 +1,17 @@
-import { isControlPlane, nodeNamed } from '../declaration/nodes.ts';
 import type { RepairOperation } from '../declaration/maintenance.ts';
-import { machineList, reasonWhenNext, whyNoFreeSlot } from './machine-queue.ts';
+import { isControlPlane, nodeNamed, controlPlanes } from '../declaration/nodes.ts';
+import { mayRestartVoter } from '../etcd/restart.ts';
+import { mayBeDrained } from '../nodes/departing.ts';
 import type { RepairRecord } from '../observation.ts';
-import { rebootStage } from './reboot.ts';
-import { hasTurn, machineName, repairOperationOf, repairQueue, undeclaredRepairText } from './repair.ts';
+import { nothing, placements, type Contribution, type Facts } from '../reconcile/facts.ts';
+import { secondsBetween } from '../reconcile/seconds-between.ts';
 import { nodesOf, type Step } from '../reconcile/step.ts';
 import { kubernetesNode } from '../view.ts';
-import { mayBeDrained } from '../nodes/departing.ts';
 import { decideDrain } from './decide-drain.ts';
-import { nothing, type Contribution, type Facts } from '../reconcile/facts.ts';
-import { kubernetesUnobservedReason } from './next-reboots.ts';
-import { whyNotRepairControlPlane } from './control-plane-repair.ts';
-import { secondsBetween } from '../reconcile/seconds-between.ts';
+import { machineList, reasonWhenNext, whyNoFreeSlot } from './machine-queue.ts';
+import { kubernetesUnobservedReason, whyAwaitOtherControlPlane, whyAwaitEndpointRemoval } from './next-reboots.ts';
+import { rebootStage } from './reboot.ts';
+import { hasTurn, machineName, repairOperationOf, repairQueue, undeclaredRepairText } from './repair.ts';
 
 /**
  * Seconds between two health checks of a machine, before and after the current repair step's command has begun. A reconcile operation
@@ -192,4 +192,18 @@ function undeclaredOperationBlocker({ declaration }: Facts, record: RepairRecord
   const because = `${machine} can't be repaired: ${undeclaredRepairText(record)}`;
   const fix = `add the repair operation to the declaration and apply it, or run: cke-client repair cancel ${machine}`;
   return { blockers: [{ gate: 'repair', code: 'InvalidRequest', node: machine, because, fix }] };
+}
+
+/** Why a control plane may not be repaired now: the remaining control planes must form a quorum of etcd and serve the API (A-08). */
+function whyNotRepairControlPlane(facts: Facts, name: string): string | undefined {
+  const { etcd } = facts.observation;
+  const others = controlPlanes(facts.declaration).filter((node) => node.name !== name);
+  if (others.length === 0) return undefined;
+  if (etcd.state !== 'observed') return `etcd can't be observed`;
+  const member = etcd.members.find(({ node }) => node === name);
+  const verdict = member && mayRestartVoter({ etcd, memberId: member.id });
+  if (verdict && verdict.kind !== 'allowed') return verdict.because;
+  const hasOtherApiServer = placements(facts, 'kube-apiserver', others).some((one) => one.condition === 'healthy');
+  const noApiServerReason = hasOtherApiServer ? undefined : 'no other API server serves';
+  return whyAwaitOtherControlPlane(facts, name) ?? noApiServerReason ?? whyAwaitEndpointRemoval(facts, name);
 }

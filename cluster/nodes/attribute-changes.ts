@@ -1,10 +1,9 @@
+import { changeText, shortList, shortValueText, shorten } from '../components/drift-text.ts';
 import type { Declaration, NodeDeclaration } from '../declaration/declaration.ts';
 import type { Taint } from '../declaration/service-options.ts';
-import { changeText, shortList, shortValueText, shorten } from '../components/drift-text.ts';
 import type { KubernetesNode, OwnedAttributes } from '../observation.ts';
-import { sameSet } from '../same-set.ts';
-import { isReserved, taintId } from './owned-keys.ts';
-import { wantedAttributes } from './wanted-attributes.ts';
+import { sameSet } from '../canonical.ts';
+import { isReserved, taintId, controlPlaneRole, masterKey } from './owned-keys.ts';
 
 /**
  * Changes to a Node object. In `labels` and `annotations`, null removes an entry. `taints` is the whole new list, absent when it does not
@@ -97,4 +96,27 @@ function taintChanges(wanted: Taint[], live: Taint[], isOurs: (taint: Taint) => 
 
 function sameOwnership(a: OwnedAttributes, b: OwnedAttributes): boolean {
   return sameSet(a.labels, b.labels) && sameSet(a.annotations, b.annotations) && sameSet(a.taints, b.taints);
+}
+
+interface NodeAttributes {
+  labels: Record<string, string>;
+  annotations: Record<string, string>;
+  taints: Taint[];
+}
+
+/** Labels, annotations and taints that a Node object must have according to the declaration. */
+function wantedAttributes(
+  { taint_control_plane }: Pick<Declaration, 'taint_control_plane'>,
+  node: NodeDeclaration,
+): NodeAttributes {
+  const role = node.control_plane ? { [masterKey]: 'true', [controlPlaneRole]: '' } : {};
+  const tainted = node.control_plane && taint_control_plane;
+  return {
+    labels: { ...role, ...node.labels, ...(node.control_plane && { [masterKey]: 'true' }) },
+    annotations: { ...node.annotations },
+    taints: [
+      ...node.taints.filter(({ key }) => !(tainted && key === masterKey)),
+      ...(tainted ? [{ key: masterKey, value: '', effect: 'PreferNoSchedule' } satisfies Taint] : []),
+    ],
+  };
 }

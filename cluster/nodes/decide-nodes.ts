@@ -1,9 +1,10 @@
+import { canonicalJson } from '../canonical.ts';
 import { cniConfiguration } from '../components/specs/cni.ts';
-import { attributeChanges } from './attribute-changes.ts';
+import type { NodeDeclaration } from '../declaration/declaration.ts';
+import { toEnrolledNode } from '../declaration/enrolled.ts';
 import { mayBePoweredOff } from '../maintenance/out-of-service.ts';
-import { flannelAnnotation } from '../resources/built-in/labels.ts';
-import { lacksPodNetwork } from '../resources/built-in/pod-health.ts';
-import { kubernetesNode } from '../view.ts';
+import { memoByIdentity } from '../memo.ts';
+import type { EnrolledNode, UnreachableNode } from '../observation.ts';
 import {
   isPrepared,
   nothing,
@@ -11,7 +12,13 @@ import {
   type FoundBlocker,
   type FoundWait,
   type PlanningRule,
+  type Facts,
 } from '../reconcile/facts.ts';
+import type { Target } from '../reconcile/step-base.ts';
+import { flannelAnnotation } from '../resources/built-in/labels.ts';
+import { lacksPodNetwork } from '../resources/built-in/pod-health.ts';
+import { kubernetesNode } from '../view.ts';
+import { attributeChanges } from './attribute-changes.ts';
 
 /** Seconds that a node may take to become Ready after its kubelet has started. After that time, a blocker is reported. */
 const readySeconds = 180;
@@ -98,3 +105,63 @@ export const kubernetesObjects: PlanningRule = ({ observation }) => {
     steps: [{ kind: 'apply-objects', objects: kubernetes.outdatedObjects, disruption: 'none' }],
   };
 };
+
+/**
+ * Prepares new nodes before any other step touches them. Preparation runs the preflight checks, pulls the images, and creates the helper
+ * container through which files are written to the node.
+ */
+export const prepare: PlanningRule = (facts) => {
+  const targets = facts.declaration.nodes.flatMap((node): Target[] => {
+    const observed = usableNode(facts, node.name);
+    if (observed === undefined) return [];
+    if (!isPrepared(observed)) return [{ node: node.name, because: 'the node is new' }];
+    return isOnRecord(facts, node) ? [] : [{ node: node.name, because: 'its address and user are not on record yet' }];
+  });
+  if (targets.length === 0) return nothing;
+  return { ...nothing, steps: [{ kind: 'prepare-nodes', targets, disruption: 'none' }] };
+};
+
+const cachedEnrolledNode = memoByIdentity(toEnrolledNode);
+const cachedCanonicalJson: (node: EnrolledNode) => string = memoByIdentity(canonicalJson);
+
+/**
+ * Whether the node's current address and user are recorded. They are needed to clean up the node after it is removed from the declaration.
+ */
+function isOnRecord({ observation: { records } }: Facts, node: NodeDeclaration): boolean {
+  if (records.nodes === undefined) return true;
+  const recorded = records.nodes[node.name];
+  return recorded !== undefined && cachedCanonicalJson(recorded) === cachedCanonicalJson(cachedEnrolledNode(node));
+}
+
+/** Reports unreachable nodes and the failed steps of this operation as blockers, so that the outcome is not `converged`. */
+export const reachability: PlanningRule = ({ declaration, observation, setAside }) => ({
+  ...nothing,
+  blockers: [
+    ...declaration.nodes.flatMap(({ name }) => {
+      const seen = observation.nodes[name];
+      if (seen?.state === 'observed' || mayBePoweredOff({ declaration, observation }, name)) return [];
+      const { code, kind = 'down', because, fix } = seen ?? notObserved(name);
+      // Prefer the fix that comes with the error: if Docker is stopped or Vault is sealed, advice to bring the machine back is wrong.
+      const advice =
+        fix ?? (code === 'NodeUnreachable' ? `bring ${name} back, or take it out of the declaration` : undefined);
+      return [
+        { gate: 'node-unreachable', code, kind, node: name, because, ...(advice !== undefined && { fix: advice }) },
+      ];
+    }),
+    ...setAside.map(({ step, node, component, code, because, fix }) => ({
+      gate: 'step-failed',
+      code,
+      kind: step,
+      ...(node !== undefined && { node }),
+      ...(component && { component }),
+      because,
+      ...(fix !== undefined && { fix }),
+    })),
+  ],
+});
+
+const notObserved = (name: string): UnreachableNode => ({
+  state: 'unreachable',
+  code: 'NodeUnreachable',
+  because: `${name} was not observed`,
+});

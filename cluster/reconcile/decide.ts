@@ -1,7 +1,7 @@
-import type { Component } from '../components/component.ts';
-import type { Plan } from '../plan.ts';
 import { applyApprovalPolicy, pendingPolicyChange } from '../approvals/decide-approvals.ts';
-import { withoutClashes } from './clashes.ts';
+import { signingRequests } from '../certificates/decide-signing.ts';
+import { renewals } from '../certificates/renewals.ts';
+import type { Component } from '../components/component.ts';
 import {
   apiServers,
   untilAllApiServersServe,
@@ -10,15 +10,6 @@ import {
   untilKubernetesIsObserved,
   whileComponentsAreTooOld,
 } from '../components/rollout/api-servers.ts';
-import type { Blocks } from './blocks.ts';
-import { departures } from '../nodes/departing.ts';
-import { announceFlannel, reportSystemPods } from '../resources/system-pods.ts';
-import { withoutStepsOnPausedNodes } from './leases.ts';
-import { pendingExclusionApprovals, reportEncryptionMismatch } from '../encryption/decide-encryption.ts';
-import { decideEtcd } from '../etcd/decide-etcd.ts';
-import { etcdEndpoints } from '../etcd/endpoints.ts';
-import { combine, type Contribution, type Facts, type PlanningRule } from './facts.ts';
-import { kmsPlugins, untilKmsPluginServes } from '../encryption/kms-plugins.ts';
 import {
   waitForFirstApiServer,
   rollOutKubelets,
@@ -26,10 +17,6 @@ import {
   rollOutLeaderElected,
   untilOtherInstancesAreHealthy,
 } from '../components/rollout/kubernetes-components.ts';
-import { kubernetesObservability } from './observability.ts';
-import { cniConfigurations, kubernetesObjects, nodeAttributes, readiness } from '../nodes/decide-nodes.ts';
-import { planOf } from './plan-of.ts';
-import { prepare } from '../nodes/prepare.ts';
 import {
   rollOutEtcdRivers,
   rollOutRivers,
@@ -37,17 +24,35 @@ import {
   whileEtcdRiversMayRecover,
   whileOnlyFormerApiServersServe,
 } from '../components/rollout/proxies.ts';
-import { reachability } from '../nodes/reachability.ts';
-import { pendingDeletionApprovals, userResources } from '../resources/decide-resources.ts';
-import { reboots } from '../maintenance/decide-reboots.ts';
 import { untilEtcdRiversServes } from '../components/rollout/recovering-api-servers.ts';
-import { repairs } from '../maintenance/decide-repairs.ts';
-import { renewals } from '../certificates/renewals.ts';
-import { withoutSetAside } from './set-aside.ts';
-import { signingRequests } from '../certificates/decide-signing.ts';
-import { withoutSkewedStarts } from '../upgrades/skewed-starts.ts';
 import { unexpectedComponents } from '../components/rollout/unexpected-components.ts';
+import { pendingExclusionApprovals, reportEncryptionMismatch } from '../encryption/decide-encryption.ts';
+import { kmsPlugins, untilKmsPluginServes } from '../encryption/kms-plugins.ts';
+import { decideEtcd } from '../etcd/decide-etcd.ts';
+import { etcdEndpoints } from '../etcd/endpoints.ts';
+import { reboots } from '../maintenance/decide-reboots.ts';
+import { repairs } from '../maintenance/decide-repairs.ts';
+import {
+  cniConfigurations,
+  kubernetesObjects,
+  nodeAttributes,
+  readiness,
+  prepare,
+  reachability,
+} from '../nodes/decide-nodes.ts';
+import { departures } from '../nodes/departing.ts';
+import type { Plan } from '../plan.ts';
+import { pendingDeletionApprovals, userResources } from '../resources/decide-resources.ts';
+import { announceFlannel, reportSystemPods } from '../resources/system-pods.ts';
+import { withoutSkewedStarts } from '../upgrades/skewed-starts.ts';
 import { untilDrained } from '../upgrades/upgrade-drains.ts';
+import type { Blocks } from './blocks.ts';
+import { withoutClashes } from './clashes.ts';
+import { combine, type Contribution, type Facts, type PlanningRule } from './facts.ts';
+import { withoutStepsOnPausedNodes } from './leases.ts';
+import { kubernetesObservability } from './observability.ts';
+import { planOf } from './plan-of.ts';
+import { withoutSetAside } from './set-aside.ts';
 
 /*
  * This file lists the planning rules in the order in which their work is done. Every rule is evaluated in every round, and the planned

@@ -1,4 +1,4 @@
-import { overdueCertificates } from '../certificates/overdue-certificates.ts';
+import { overdueCertificates } from '../certificates/renewals.ts';
 import type { Blocker, Plan, Wait } from '../plan.ts';
 import type { Contribution, Facts, FoundBlocker, FoundWait, HeldWork } from './facts.ts';
 import { mergeBlockersByReason, mergeWaitsByReason } from './same-reason.ts';

@@ -1,4 +1,4 @@
-import { sameSet } from '../same-set.ts';
+import { sameSet } from '../canonical.ts';
 import type { KubernetesObject } from './kubernetes-object.ts';
 
 /** Addresses behind a Service without a selector. */

@@ -1,19 +1,20 @@
 import { createHash, randomBytes } from 'node:crypto';
-import { existsSync, readFileSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, readFileSync, rmSync, mkdirSync, renameSync, statSync } from 'node:fs';
+import { join, basename, dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { run } from '../command.ts';
 import { copyStore } from '../images/image-store.ts';
-import { linkableStore } from './linkable-store.ts';
+import { withLock } from '../lock.ts';
 import { connectNode, deleteLink, linkExists, setLink } from '../network.ts';
+import { silentProgress } from '../progress.ts';
+import { applyNodeRoutes, readRoutes } from '../routes.ts';
+import { machineKindOf, writeAtomically, freshPartialPath } from '../state.ts';
+import type { NodeContext, LabPaths } from '../state.ts';
+import { powerOffVirtualMachine } from '../virtual-machine/power.ts';
 import { nodeFiles } from './files.ts';
 import { bootMachine, removeMachineCgroups, initPid, killMachine, waitForServices } from './machine.ts';
 import type { Machine } from './machine.ts';
 import { runtimeForNodes } from './runtime.ts';
-import { applyNodeRoutes, readRoutes } from '../routes.ts';
-import { machineKindOf, writeAtomically } from '../state.ts';
-import type { NodeContext } from '../state.ts';
-import { powerOffVirtualMachine } from '../virtual-machine/power.ts';
 
 /** Name of the host's network interface that connects to a node: at most 15 characters, and different in each lab. */
 export function linkName(labId: string, nodeName: string): string {
@@ -106,4 +107,21 @@ export async function destroyNode(context: NodeContext): Promise<string[]> {
       await sleep(100);
     }
   }
+}
+
+/**
+ * Returns a path to the image store that is on the same file system as the lab's directory. The nodes share the store's layers through
+ * hard links, which can't cross file systems. A store on another file system is copied once, to `.images` next to the lab's directory.
+ */
+async function linkableStore(store: string, { directory }: LabPaths): Promise<string> {
+  if (statSync(store).dev === statSync(directory).dev) return store;
+  const copy = join(dirname(directory), '.images', basename(store));
+  mkdirSync(dirname(copy), { recursive: true });
+  await withLock(`${copy}.lock`, silentProgress(), async () => {
+    if (existsSync(copy)) return;
+    const partial = freshPartialPath(copy);
+    await run('cp', ['-a', store, partial]);
+    renameSync(partial, copy);
+  });
+  return copy;
 }

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { ClientCredentials } from '../../activities/access/own-credentials.ts';
 import { createKubernetes } from '../../activities/kubernetes/kubernetes.ts';
-import { missingRightsWarning } from '../../client/access/missing-rights-warning.ts';
-import { administratorsBinding } from '../../cluster/resources/built-in/administrators.ts';
+import { missingRightsWarning } from '../../client/access/kubeconfig.ts';
+import { administratorsBinding } from '../../cluster/resources/built-in/built-in-objects.ts';
 import { issueAdmin, startApiServer, type TestApiServer } from '../fixtures/api-server.ts';
 import { startTestEtcd, type TestEtcd } from '../fixtures/etcd-cluster.ts';
 

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { ClientCredentials } from '../../activities/access/own-credentials.ts';
-import { whyKmsVersionNotInUse } from '../../activities/encryption/kms-version-in-use.ts';
+import { whyKmsVersionNotInUse } from '../../activities/encryption/key-change.ts';
 import { openEtcdGateway } from '../../activities/etcd/gateway.ts';
 import { createKubernetes } from '../../activities/kubernetes/kubernetes.ts';
 import { corePath, readCore } from '../../activities/kubernetes/core.ts';

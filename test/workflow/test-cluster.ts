@@ -16,7 +16,7 @@ import {
 } from '../../workflows/contracts.ts';
 import type { clusterWorkflow } from '../../workflows/index.ts';
 import { createWorker } from '../../worker/temporal.ts';
-import { markUnencrypted } from '../../worker/unencrypted.ts';
+import { markUnencrypted } from '../../worker/run.ts';
 import type { ScriptedActivities } from './script.ts';
 
 /** A test's handle on one cluster, which has a dedicated worker with the real workflow code and the given activities. */

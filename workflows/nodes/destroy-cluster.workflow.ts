@@ -1,5 +1,9 @@
 import * as wf from '@temporalio/workflow';
-import type { Mandate } from '../../cluster/reconcile/mandates.ts';
+import type { DismantlingActivities } from '../../activities/contracts/campaigns.ts';
+import { joinMarkdown, inMarkdown } from '../../cluster/foreign-text.ts';
+import type { EtcdDataPolicy } from '../../cluster/nodes/destruction.ts';
+import { componentRemovalOrder } from '../../cluster/nodes/node-steps.ts';
+import type { Mandate, NodeMandate } from '../../cluster/reconcile/mandates.ts';
 import { mapBounded } from '../bounded.ts';
 import {
   clusterWorkflowId,
@@ -12,8 +16,6 @@ import {
 import { complaintOfFailure } from '../failures.ts';
 import { dismantlingActivities, generalActivities } from '../proxies.ts';
 import { showDetails } from '../show-details.ts';
-import { joinMarkdown, inMarkdown } from '../../cluster/foreign-text.ts';
-import { dismantle } from './dismantle.ts';
 
 /** Number of nodes that are cleaned at the same time. */
 const maxConcurrentNodes = 20;
@@ -105,4 +107,19 @@ function showProgress({ cluster }: Mandate, { stage, waiting, cleaned, left }: D
   const headline = inMarkdown`**${cluster}** is being destroyed · ${stage}: ${cleaned.length} nodes are clean, ${waiting.length} to go`;
   const lines = left.map(({ node, because }) => inMarkdown`- ${node} was not cleaned: ${because}`);
   showDetails(joinMarkdown([headline, ...lines], '\n'));
+}
+
+/** Removes everything that this program installed on a node, when the cluster is destroyed. Each activity makes one idempotent change. */
+async function dismantle(
+  mandate: NodeMandate,
+  dataPolicy: EtcdDataPolicy,
+  activities: DismantlingActivities,
+): Promise<void> {
+  for (const component of componentRemovalOrder) await activities.removeContainer({ ...mandate, component });
+  await activities.stopCondemnedMember(mandate);
+  await activities.giveUpData({ ...mandate, data: dataPolicy });
+  await activities.removeFiles(mandate);
+  await activities.removeFileContainer(mandate);
+  await activities.confirmClean(mandate);
+  await activities.forgetNode(mandate);
 }

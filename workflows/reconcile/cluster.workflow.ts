@@ -1,14 +1,12 @@
 import { WorkflowExecutionAlreadyStartedError } from '@temporalio/common';
-import * as wf from '@temporalio/workflow';
+import type { PlannedChange } from '../../cluster/apply/saved-plan.ts';
+import { inMarkdown } from '../../cluster/foreign-text.ts';
 import {
   unsentNotifications,
   notificationsOf,
   type SentNotificationKeys,
 } from '../../cluster/notifications/notification.ts';
 import type { OperationReport } from '../../cluster/plan.ts';
-import type { PlannedChange } from '../../cluster/apply/saved-plan.ts';
-import { workflowDescriptions } from '../descriptions.ts';
-import { recordApprovalAnswer, validateApprovalAnswer, type WakeEvent } from './approvals.ts';
 import {
   approve,
   operationWorkflowId,
@@ -18,16 +16,19 @@ import {
   status,
   wake,
   watchWorkflowId,
-  type ClusterStatus,
 } from '../contracts.ts';
+import type { ClusterStatus, ReconcileRequest } from '../contracts.ts';
+import { workflowDescriptions } from '../descriptions.ts';
 import { describeCluster } from '../details.ts';
 import { complaintOfFailure } from '../failures.ts';
-import { requireNoOtherPlan } from './saved-plans.ts';
 import { sendNotifications } from '../notifications/send-notifications.ts';
+import { refusal } from '../refusal.ts';
+import { showDetails } from '../show-details.ts';
+import { recordApprovalAnswer, validateApprovalAnswer, type WakeEvent } from './approvals.ts';
 import { reconcile, type ReconcileResult } from './reconcile.workflow.ts';
 import { watch } from './watch.workflow.ts';
-import { showDetails } from '../show-details.ts';
-import { inMarkdown } from '../../cluster/foreign-text.ts';
+
+import * as wf from '@temporalio/workflow';
 
 /** Seconds between operations. Applies only until an operation has read the interval from the declaration. */
 const firstIntervalSeconds = 60;
@@ -247,4 +248,23 @@ async function startWatch(cluster: string): Promise<void> {
   } catch (error) {
     if (!(error instanceof WorkflowExecutionAlreadyStartedError)) throw error;
   }
+}
+
+/**
+ * Refuses a saved plan if another saved plan is already waiting. The first plan will change the cluster, which makes the second plan
+ * stale.
+ * @throws ApplicationFailure StoreConflict
+ */
+function requireNoOtherPlan(
+  { cluster, planned: waiting }: { cluster: string; planned?: PlannedChange },
+  { planned }: ReconcileRequest,
+): void {
+  if (planned === undefined || waiting === undefined) return;
+  throw refusal({
+    code: 'StoreConflict',
+    message: `${cluster}: nothing was changed: another saved plan waits for the running operation to end`,
+    got: `the plan of ${waiting.madeAt} for revision ${waiting.revision}, applied by ${waiting.by}`,
+    fix: 'wait until cke-client status shows that the operation has ended; then save and read a new plan, and run apply --plan',
+    remedy: 'never',
+  });
 }

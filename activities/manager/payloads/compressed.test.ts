@@ -1,6 +1,6 @@
 import { defaultPayloadConverter } from '@temporalio/common';
 import { expect, test } from 'vitest';
-import { compressed, decompressed } from './compressed.ts';
+import { compressed, decompressed } from './codec.ts';
 
 const payloadOf = (value: unknown) => defaultPayloadConverter.toPayload(value) ?? {};
 

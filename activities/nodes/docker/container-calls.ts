@@ -9,7 +9,6 @@ import { rotatedLog } from './container-request.ts';
 import { secondsSinceExit, containerExitCode, containerStateOf, upSeconds } from './container-status.ts';
 import { dockerRefused } from './engine.ts';
 import type { Engine } from './engine.ts';
-import { logLines } from './log-frames.ts';
 
 export type ContainerState = ContainerObservation['state'];
 
@@ -218,4 +217,23 @@ function asBuffer(bytes: Buffer | string | Readable): Buffer {
 /** Shortens a container id to 12 characters, as Docker does. Returns a name unchanged. */
 function shortContainerId(idOrName: string): string {
   return /^[0-9a-f]{64}$/.test(idOrName) ? idOrName.slice(0, 12) : idOrName;
+}
+
+/**
+ * Splits Docker's log stream into lines. Each frame of the stream has an 8-byte header: the stream number, three zeros, and the length. If
+ * a frame is truncated, the part that arrived is used.
+ */
+export function logLines(bytes: Buffer): string[] {
+  const parts: Buffer[] = [];
+  let offset = 0;
+  while (offset + 8 <= bytes.length) {
+    const length = bytes.readUInt32BE(offset + 4);
+    parts.push(bytes.subarray(offset + 8, offset + 8 + length));
+    offset += 8 + length;
+  }
+  return Buffer.concat(parts)
+    .toString('utf8')
+    .split('\n')
+    .map((line) => line.trimEnd())
+    .filter((line) => line !== '');
 }

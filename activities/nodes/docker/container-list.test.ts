@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
 import { connect, type AddressInfo } from 'node:net';
 import { afterEach, expect, test } from 'vitest';
-import { ChannelAgent } from '../ssh/channel-agent.ts';
+import { ChannelAgent } from './engine.ts';
 import { readContainerList } from './container-list.ts';
 
 const server = createServer();

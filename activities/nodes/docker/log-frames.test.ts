@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { logLines } from './log-frames.ts';
+import { logLines } from './container-calls.ts';
 
 function frame(stream: 1 | 2, text: string): Buffer {
   const header = Buffer.alloc(8);

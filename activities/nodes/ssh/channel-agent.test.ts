@@ -1,6 +1,6 @@
 import { inspect } from 'node:util';
 import { expect, test } from 'vitest';
-import { ChannelAgent } from './channel-agent.ts';
+import { ChannelAgent } from '../docker/engine.ts';
 
 test('inspecting the agent, which docker-modem does on every request, does not traverse its connections', () => {
   const agent = new ChannelAgent({ channels: 1, open: () => Promise.reject(new Error('not opened')) });

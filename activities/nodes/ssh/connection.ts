@@ -1,21 +1,27 @@
+import { once } from 'node:events';
 import type { Duplex } from 'node:stream';
 import type { Client } from 'ssh2';
 import { CkeError } from '../../../cluster/errors.ts';
 import { isAttemptOutdated } from '../../fence.ts';
+import { awaitWhileAlive, awaitWithTimeout, DeadlineExceeded, type Deadlines } from '../deadlines.ts';
+import {
+  nodeError,
+  sshTimedOut,
+  unreachable,
+  dockerDenied,
+  dockerFailed,
+  dockerMissing,
+  dockerForwardingOff,
+} from '../node-errors.ts';
+import type { NodeTarget } from '../target.ts';
 import { ChannelSocket } from './channel-socket.ts';
-import { execute, openChannel } from './channels.ts';
+import { execute, openChannel, livenessProbeRequest } from './channels.ts';
 import type { ChannelRequest, OpenChannelResult } from './channels.ts';
-import { awaitWhileAlive, awaitWithTimeout, DeadlineExceeded } from '../deadlines.ts';
-import { diagnose, diagnosticCommand, dockerSocketPath } from '../diagnosis.ts';
 import { asError, openTcp } from './dial.ts';
-import { openAndAwaitBanner } from './ssh-banner.ts';
-import { whyNotAlive } from './liveness.ts';
+import type { LoginTicket } from './login-queue.ts';
 import { checkForReplacedKey, sshLogin } from './login.ts';
 import type { Login, SshLoginOptions } from './login.ts';
-import type { LoginTicket } from './login-queue.ts';
-import { nodeError, sshTimedOut, unreachable } from '../node-errors.ts';
 import { isLoginRefusal } from './refused-logins.ts';
-import type { NodeTarget } from '../target.ts';
 
 export interface NodeConnectionOptions extends SshLoginOptions {
   /** The connection to the bastion. */
@@ -290,4 +296,98 @@ function loginOrFailFast(pendingLogin: Promise<Login>, lastError: unknown): Prom
     const timer = setTimeout(() => reject(lastError), failFastMilliseconds);
     pendingLogin.then(resolve, reject).finally(() => clearTimeout(timer));
   });
+}
+
+const dockerSocketPath = '/var/run/docker.sock';
+
+/**
+ * Finds out why sshd refused a channel to the Docker socket. sshd's refusal looks the same whether Docker is missing, the user lacks
+ * permission, or forwarding is disabled. The command works in any login shell. It prints `missing`, `idle` (nothing listens), `denied` or
+ * `usable`, and then the user's groups.
+ */
+export const diagnosticCommand = `sh -c 'if [ ! -S ${dockerSocketPath} ]; then echo missing; elif [ ! -r ${dockerSocketPath} ] || [ ! -w ${dockerSocketPath} ]; then echo denied; elif ! grep -q " 00010000 .*/run/docker.sock" /proc/net/unix; then echo idle; else echo usable; fi; id -nG'`;
+
+/**
+ * Turns the output of the diagnostic command into an error. `refusal` is the SSH library's error message for the refused channel; it is
+ * quoted if the output is not recognized.
+ */
+export function diagnose(target: NodeTarget, output: string, refusal: string): CkeError {
+  const [verdict = '', groups = ''] = output.trim().split('\n');
+  switch (verdict.trim()) {
+    case 'missing':
+      return dockerMissing(target, `${dockerSocketPath} does not exist`);
+    case 'idle':
+      return dockerMissing(target, `${dockerSocketPath} exists, but nothing listens on it`);
+    case 'denied':
+      return dockerDenied(
+        target,
+        `permission denied on ${dockerSocketPath}; groups of ${target.user}: ${groups.trim()}`,
+      );
+    case 'usable':
+      return dockerForwardingOff(target);
+    default:
+      return dockerFailed(target, 'be reached through SSH', `${refusal}; the diagnostic command could not be run`);
+  }
+}
+
+/** How long a machine may take to show a sign of life: half of this time for sshd, and then half for the kernel. */
+const signOfLifeMilliseconds = 2_000;
+
+interface ProbedServer {
+  client: Client;
+  target: NodeTarget;
+  deadlines: Deadlines;
+  /** Opens a new TCP connection to sshd. */
+  openStream: () => Promise<Duplex>;
+}
+
+/**
+ * Checks whether sshd still answers on an open connection, and returns the error if it does not. A machine that is off fails within two
+ * seconds. On a saturated machine sshd may stall, but the kernel still accepts a new connection. sshd then gets `deadlines.silence`.
+ */
+async function whyNotAlive({ client, target, deadlines, openStream }: ProbedServer): Promise<CkeError | undefined> {
+  const began = performance.now();
+  const half = Math.min(deadlines.channel, signOfLifeMilliseconds) / 2;
+  const probe = openChannel(client, livenessProbeRequest, (answer) => awaitWithTimeout(deadlines.silence, answer));
+  const early = await awaitWithTimeout(half, probe).catch(() => undefined);
+  if (early) return early.outcome === 'lost' ? unreachable(target, 'the connection broke') : undefined;
+  const accepted = openStream().then((stream) => void stream.destroy());
+  const isUp = await awaitWithTimeout(half, Promise.any([accepted, probe])).then(
+    () => true,
+    () => false,
+  );
+  if (!isUp) return unreachable(target, `sshd stopped answering, and a new TCP connect failed within ${half / 1000} s`);
+  return (await probe).outcome === 'lost' ? sshTimedOut(target, 'SSH request', performance.now() - began) : undefined;
+}
+
+/** Milliseconds to wait for sshd to send its version unprompted. Some proxies wait for the client's version first. */
+const bannerWaitMilliseconds = 1_000;
+
+/**
+ * Opens a stream for a login, but returns it only after the server has sent data. A TCP connection alone proves nothing, because a frozen
+ * machine still accepts connections. Needs no SSH keys. Throws CkeError NodeUnreachable.
+ */
+async function openAndAwaitBanner(
+  open: () => Promise<Duplex>,
+  { target, deadlines }: { target: NodeTarget; deadlines: Deadlines },
+): Promise<Duplex> {
+  const stream = await open();
+  if (await sendsDataWithin(stream, bannerWaitMilliseconds)) return stream;
+  // Send our version to prompt an answer. The login sends its own version, so it then needs a new stream.
+  stream.write('SSH-2.0-cke\r\n');
+  const hasAnswered = await sendsDataWithin(stream, deadlines.silence);
+  stream.destroy();
+  if (hasAnswered) return open();
+  throw sshTimedOut(target, 'SSH handshake', deadlines.silence);
+}
+
+/**
+ * Whether the server sends data in time. Consumes no data. Also returns true if the stream ends or breaks, because the login that follows
+ * then reports the cause.
+ */
+function sendsDataWithin(stream: Duplex, milliseconds: number): Promise<boolean> {
+  return awaitWithTimeout(milliseconds, once(stream, 'readable')).then(
+    () => true,
+    (error: unknown) => !(error instanceof DeadlineExceeded),
+  );
 }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { accepted, document } from '../../../cluster/declaration/testing/minimal.ts';
 import type { NodeDeclaration } from '../../../cluster/declaration/declaration.ts';
-import { reachability } from '../../../cluster/nodes/reachability.ts';
+import { reachability } from '../../../cluster/nodes/decide-nodes.ts';
 import type { Facts } from '../../../cluster/reconcile/facts.ts';
 import { CkeError } from '../../../cluster/errors.ts';
 import {

@@ -1,17 +1,19 @@
 import { certificateRequest, frontProxyUser } from '../../certificates/catalogue.ts';
-import { requiredAdmissionPlugins } from '../../declaration/versions/admission-plugins.ts';
 import { clusterDomain } from '../../declaration/cluster-addresses.ts';
-import { kmsServerCipher, type Cipher } from '../../encryption/cipher.ts';
 import type { Declaration, NodeDeclaration } from '../../declaration/declaration.ts';
+import { defaultsOf, type PodSecurity } from '../../declaration/defaults.ts';
+import { flagValue } from '../../declaration/extra-args.ts';
 import { controlPlanes } from '../../declaration/nodes.ts';
-import { admissionArgs, admissionFiles } from './admission.ts';
-import { auditArgs, auditFiles, auditMounts } from './audit.ts';
-import { authenticationArgs, authenticationFiles } from './authentication.ts';
-import { fileRootMount } from '../container.ts';
+import type { KubeApiOptions } from '../../declaration/service-options.ts';
+import { requiredAdmissionPlugins } from '../../declaration/versions/admission-plugins.ts';
+import { kmsServerCipher, type Cipher } from '../../encryption/cipher.ts';
+import { fileRootMount, bind } from '../container.ts';
 import type { ComponentDefinition } from '../definition.ts';
 import { wildcardAddress, ports } from '../endpoint.ts';
-import { authorityFile, certificatePair, tokenSignerFile, tokenVerifierFile } from '../files.ts';
-import type { FileSpec } from '../spec.ts';
+import { authorityFile, certificatePair, tokenSignerFile, tokenVerifierFile, textFile } from '../files.ts';
+import type { FileSpec, BindMount } from '../spec.ts';
+import { blockYaml } from '../yaml-text.ts';
+import { authenticationArgs, authenticationFiles } from './authentication.ts';
 import { kmsSocketMount } from './vault-kms.ts';
 
 const pki = '/etc/kubernetes/pki';
@@ -162,4 +164,68 @@ function kmsMounts(ciphers: Cipher[] = []) {
 function encryptionFile(ciphers: Cipher[] | undefined): FileSpec {
   const content = { content: 'encryption-configuration' as const, ...(ciphers && { ciphers }) };
   return { path: `${configDirectory}/encryption.yml`, mode: '0600', ...content };
+}
+
+const path = '/etc/kubernetes/apiserver/admission.yml';
+const flag = 'admission-control-config-file';
+
+/**
+ * Returns the flags that set the Pod Security Standard for namespaces without Pod Security labels. Returns no flags if the user has
+ * declared their own admission configuration.
+ */
+function admissionArgs(declaration: Declaration): string[] {
+  return podSecurityOf(declaration) ? [`--${flag}=${path}`] : [];
+}
+
+/** Returns the admission configuration file that the flag from `admissionArgs` points to. */
+function admissionFiles(declaration: Declaration): FileSpec[] {
+  const levels = podSecurityOf(declaration);
+  if (levels === undefined) return [];
+  const configuration = {
+    apiVersion: 'pod-security.admission.config.k8s.io/v1',
+    kind: 'PodSecurityConfiguration',
+    defaults: { ...levels },
+    // System pods run in kube-system, and need the host network and host paths.
+    exemptions: { namespaces: ['kube-system'] },
+  };
+  const text = blockYaml({
+    apiVersion: 'apiserver.config.k8s.io/v1',
+    kind: 'AdmissionConfiguration',
+    plugins: [{ name: 'PodSecurity', configuration }],
+  });
+  return [textFile(path, text)];
+}
+
+function podSecurityOf({ defaults, options }: Declaration): PodSecurity | undefined {
+  return flagValue(options['kube-api'].extra_args, flag) === undefined ? defaultsOf(defaults).podSecurity : undefined;
+}
+
+const policyPath = '/etc/kubernetes/apiserver/audit-policy.yaml';
+
+/** Returns the API server's audit flags. A log file is rotated at 100 MB; at most 10 old files are kept, for at most 30 days. */
+function auditArgs({ audit_log_enabled, audit_log_path }: KubeApiOptions): string[] {
+  if (!audit_log_enabled) return [];
+  const rotation = ['--audit-log-maxage=30', '--audit-log-maxbackup=10', '--audit-log-maxsize=100'];
+  return [
+    `--audit-log-path=${audit_log_path}`,
+    `--audit-policy-file=${policyPath}`,
+    ...(audit_log_path === '-' ? [] : rotation),
+  ];
+}
+
+/** Returns the audit policy file. Unlike in the original CKE, its name has no digest: changes are detected by comparing the content. */
+function auditFiles({ audit_log_enabled, audit_log_policy }: KubeApiOptions): FileSpec[] {
+  return audit_log_enabled ? [textFile(policyPath, audit_log_policy)] : [];
+}
+
+/**
+ * Mounts the log file's directory, because the container's root filesystem is read-only. The mount is omitted if `extra_binds` already
+ * covers the directory.
+ */
+function auditMounts({ audit_log_enabled, audit_log_path, extra_binds }: KubeApiOptions): BindMount[] {
+  if (!audit_log_enabled || audit_log_path === '-') return [];
+  const directory = audit_log_path.slice(0, audit_log_path.lastIndexOf('/'));
+  if (directory === '' || extra_binds.some(({ destination }) => `${directory}/`.startsWith(`${destination}/`)))
+    return [];
+  return [bind(directory, { access: 'rw', source_kind: 'created' })];
 }

@@ -1,11 +1,9 @@
-import { dropEmptyStrings } from './empty-strings.ts';
 import { isMapping, rename } from '../mapping.ts';
 import type { Mapping, ReportOldSyntax } from '../mapping.ts';
-import { convertKubelet } from './older-kubelet.ts';
 import { problemAt } from '../problems/problem.ts';
 import type { Problem } from '../problems/problem.ts';
 import { dropRemovedAdmissionPlugins } from '../versions/admission-plugins.ts';
-import { dropEtcdDataBind } from './etcd-data-bind.ts';
+import { convertKubelet } from './older-kubelet.ts';
 
 /**
  * Converts fields from older releases of Cybozu's CKE (1.14 and later) to the current syntax, and returns a warning for each converted
@@ -93,4 +91,55 @@ function withoutNulls(root: Mapping): Mapping {
 function withoutNestedNulls(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(withoutNestedNulls);
   return isMapping(value) ? withoutNulls(value) : value;
+}
+
+/**
+ * Deletes optional fields whose value is "", because `ckecli cluster get` of Cybozu's original CKE prints unset strings that way. Keeps
+ * the fields in which "" is a valid value, such as labels and environment variables.
+ */
+function dropEmptyStrings(root: Mapping): void {
+  drop(root, ['dns_service']);
+  for (const node of mappings(root['nodes'])) drop(node, ['hostname']);
+  dropIfAllEmpty(root, 'sabakan', ['spare_node_taint_key']);
+  const { options } = root;
+  if (!isMapping(options)) return;
+  for (const component of mappings(Object.values(options))) {
+    drop(component, ['volume_name', 'audit_log_path', 'audit_log_policy', 'cri_endpoint']);
+    for (const mount of mappings(component['extra_binds'])) drop(mount, ['propagation', 'selinux_label']);
+  }
+  if (isMapping(options['kubelet'])) dropIfAllEmpty(options['kubelet'], 'cni_conf_file', ['name', 'content']);
+}
+
+function drop(mapping: Mapping, names: string[]): void {
+  for (const name of names) if (mapping[name] === '') delete mapping[name];
+}
+
+/** Removes a mapping whose `fields` are all empty strings. */
+function dropIfAllEmpty(parent: Mapping, name: string, fields: string[]): void {
+  const inner = parent[name];
+  if (isMapping(inner) && fields.every((field) => inner[field] === '')) delete parent[name];
+}
+
+function mappings(value: unknown): Mapping[] {
+  return Array.isArray(value) ? value.filter(isMapping) : [];
+}
+
+/**
+ * Removes a bind mount of etcd's data directory from etcd's extra_binds. In Cybozu's original CKE, such a bind was the only way to give
+ * the directory an SELinux label. This program always mounts and labels the directory.
+ */
+function dropEtcdDataBind(options: Mapping, report: ReportOldSyntax): void {
+  const { etcd } = options;
+  if (!isMapping(etcd) || !Array.isArray(etcd['extra_binds'])) return;
+  const directory = `/var/lib/${typeof etcd['volume_name'] === 'string' ? etcd['volume_name'] : 'etcd-cke'}`;
+  etcd['extra_binds'] = etcd['extra_binds'].filter((bind: unknown, index) => {
+    if (!isMapping(bind) || bind['source'] !== directory || bind['destination'] !== '/var/lib/etcd') return true;
+    if (!('selinux_label' in bind) || bind['read_only'] === true) return true;
+    report(
+      ['options', 'etcd', 'extra_binds', index],
+      bind,
+      'extra_binds without this entry: etcd’s data directory gets its SELinux label automatically',
+    );
+    return false;
+  });
 }

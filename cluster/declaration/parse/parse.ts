@@ -1,24 +1,33 @@
 import type { z } from 'zod';
-import { crossFieldProblems } from '../rules/cross-rules.ts';
-import type { Declaration } from '../declaration.ts';
-import { withDefaults } from './apply-defaults.ts';
-import { newestDefaultsGeneration } from '../defaults.ts';
-import { suspectCharacters } from './invisible-characters.ts';
-import { normalise } from './normalise.ts';
+import { addonSource } from '../addons.ts';
+import type { Declaration, NodeDeclaration } from '../declaration.ts';
+import { newestDefaultsGeneration, defaultsOf, firstDefaultsGeneration } from '../defaults.ts';
+import { flagOf } from '../extra-args.ts';
+import { mirrored, versionOfImage } from '../image-reference.ts';
+import { defaultImages } from '../images.ts';
 import { isDnsLabel } from '../kubernetes-names.ts';
-import { defaultKubernetesVersion, legacyKubernetesVersion } from '../versions/minors.ts';
-import { convertOldSyntax } from './old-syntax.ts';
-import { problemIfUnrelatedYaml, problemIfUnrelatedText } from './not-a-declaration.ts';
-import { problemAt } from '../problems/problem.ts';
+import { isMapping, type Mapping } from '../mapping.ts';
+import { withCalico } from '../pod-network.ts';
+import { attributesWithPool, poolOf } from '../pools.ts';
 import { inFileOrder, truncateProblems, sortByLine, deduplicateProblems } from '../problems/problem-list.ts';
-import type { Problem } from '../problems/problem.ts';
-import { rkeProblem } from './rke.ts';
+import { problemAt } from '../problems/problem.ts';
+import type { Problem, Finding, PathStep } from '../problems/problem.ts';
 import { schemaProblems } from '../problems/schema-problems.ts';
-import { declarationSchema } from '../schema/schema.ts';
-import { secretsInComments, secretsInValues } from './secret-scan.ts';
+import { crossFieldProblems } from '../rules/cross-rules.ts';
+import { nodeCidrMaskSize } from '../rules/network-rules.ts';
 import { versionProblems } from '../rules/version-rules.ts';
-import { withVersions, type VersionsInForce } from './versions-in-force.ts';
 import { warningsFor } from '../rules/warnings.ts';
+import { declarationSchema } from '../schema/schema.ts';
+import type { DeclarationInput } from '../schema/schema.ts';
+import { nthAddress } from '../subnet.ts';
+import { defaultKubernetesVersion, legacyKubernetesVersion } from '../versions/minors.ts';
+import { minorOf } from '../versions/versions.ts';
+import { suspectCharacters } from './invisible-characters.ts';
+import { problemIfUnrelatedYaml, problemIfUnrelatedText } from './not-a-declaration.ts';
+import { convertOldSyntax } from './old-syntax.ts';
+import { resolveImages } from './resolved-images.ts';
+import { rkeProblem } from './rke.ts';
+import { kindOfSecretIn } from './secrets.ts';
 import { readYaml } from './yaml-document.ts';
 
 export type DeclarationParseResult =
@@ -140,4 +149,140 @@ function acceptIfWithinSizeLimit(
     hint: 'aliases repeat too much data: shorten the labels and annotations that many nodes share',
   };
   return { outcome: 'refused', problems: [problemAt([], undefined, finding)], warnings: [] };
+}
+
+/**
+ * Fills in the default `options`. Defaults come in numbered sets, called generations. The document's `defaults` field selects the
+ * generation. If the field is absent, this function sets it to `currentGeneration`.
+ */
+function withDefaults(document: Mapping, currentGeneration = firstDefaultsGeneration): Mapping {
+  const generation = document['defaults'] ?? currentGeneration;
+  // If `generation` is not a number, it does not matter which defaults are filled in: the schema refuses the document later.
+  const { options } = defaultsOf(typeof generation === 'number' ? generation : currentGeneration);
+  return { ...document, defaults: generation, options: mergeDefaults(document['options'], options) };
+}
+
+/** Returns the declared value, with defaults for its missing fields. */
+function mergeDefaults(declared: unknown, defaults: unknown): unknown {
+  if (declared === undefined) return defaults;
+  if (!isMapping(declared) || !isMapping(defaults)) return declared;
+  const fields = Object.entries(defaults).map(([name, value]) => [
+    name,
+    name === 'extra_args' ? withDefaultFlags(declared[name], value) : mergeDefaults(declared[name], value),
+  ]);
+  return { ...declared, ...Object.fromEntries(fields) };
+}
+
+/** Appends the default flags that are not declared. The declared flags come first, because reported problems refer to them by index. */
+function withDefaultFlags(declared: unknown, defaults: unknown): unknown {
+  if (declared === undefined || !Array.isArray(defaults)) return defaults;
+  if (!Array.isArray(declared)) return declared;
+  const declaredNames = new Set(declared.map(nameOf));
+  return [...declared, ...defaults.filter((entry) => !declaredNames.has(nameOf(entry)))];
+}
+
+const nameOf = (entry: unknown): string | undefined => (typeof entry === 'string' ? flagOf(entry)?.name : undefined);
+
+const DNS_ADDRESS_OFFSET = 10;
+const RENEW_BEFORE_HOURS = 720;
+
+/** Completes a valid document with the fields that are derived from other fields. */
+function normalise(input: DeclarationInput): Declaration {
+  const { certificates, constraints, images, kubernetes_version, node_cidr_mask_size, nodes, pod_subnet } = input;
+  const addons = input.addons.map((addon) => ({ ...addon, source: addonSource(addon) ?? '' }));
+  return {
+    ...input,
+    nodes: nodes.map((node) => normalisedNode(input, node)),
+    node_cidr_mask_size: nodeCidrMaskSize(pod_subnet, node_cidr_mask_size),
+    cluster_dns_address: input.cluster_dns_address ?? nthAddress(input.service_subnet, DNS_ADDRESS_OFFSET),
+    images: resolveImages(kubernetes_version, images, input),
+    addons: input.network === 'calico' ? withCalico(addons, images.registry_mirror) : addons,
+    certificates: {
+      ...certificates,
+      renew_before_hours:
+        certificates.renew_before_hours ?? Math.min(RENEW_BEFORE_HOURS, certificates.lifetime_hours / 3),
+    },
+    constraints: {
+      ...constraints,
+      control_plane_count: constraints.control_plane_count ?? nodes.filter((node) => node.control_plane).length,
+    },
+  };
+}
+
+function normalisedNode(input: DeclarationInput, node: DeclarationInput['nodes'][number]): NodeDeclaration {
+  const { port } = input.ssh;
+  const attributes = attributesWithPool(node, poolOf(input, node));
+  return { ...node, ...attributes, name: node.hostname ?? node.address, ssh: { port, ...node.ssh } };
+}
+
+/** Returns a problem for each secret in a document's keys and values. The problems never contain the secrets. */
+function secretsInValues(value: unknown, steps: PathStep[] = []): Problem[] {
+  if (typeof value === 'string') {
+    const kind = kindOfSecretIn(value, steps);
+    return kind === undefined ? [] : [problemAt(steps, value, secretFinding(kind))];
+  }
+  if (typeof value !== 'object' || value === null) return [];
+  return Object.entries(value).flatMap(([key, child]) => [
+    ...(kindOfSecretIn(key) === undefined ? [] : [problemAt([...steps, key], undefined, secretFinding('a secret'))]),
+    ...secretsInValues(child, [...steps, Array.isArray(value) ? Number(key) : key]),
+  ]);
+}
+
+/**
+ * Reports each secret in a YAML comment. `reportedLines` lists the lines whose values were already reported as secrets. To avoid reporting
+ * a secret twice, comments on such a line or on the next line are skipped.
+ */
+function secretsInComments(text: string, reportedLines: readonly (number | undefined)[]): Problem[] {
+  return text.split('\n').flatMap((content, index) => {
+    const comment = /(?:^|\s)#(.*)$/.exec(content)?.[1];
+    const line = index + 1;
+    if (comment === undefined || reportedLines.includes(line) || reportedLines.includes(line - 1)) return [];
+    const kind = kindOfSecretIn(comment.trim());
+    return kind === undefined
+      ? []
+      : [{ ...problemAt([], undefined, secretFinding(kind)), got: `a comment in line ${line}`, line }];
+  });
+}
+
+const secretFinding = (kind: string): Finding => ({
+  code: 'secret',
+  got: '(redacted)',
+  want: 'no secret in the declaration',
+  hint: `this looks like ${kind}: treat it as leaked, replace it, and keep it in Vault`,
+});
+
+/** The versions that were stored when the cluster's declaration was accepted. */
+export interface VersionsInForce {
+  /** Exact version of Kubernetes. */
+  kubernetesVersion: string;
+  /**
+   * Tag of the etcd image that was paired with this Kubernetes version, e.g. `v3.7.4`. Older releases of this program stored no tag;
+   * the current default tag then applies.
+   */
+  etcd?: string;
+}
+
+/**
+ * Adds the cluster's versions to a document that does not specify them. etcd keeps its minor version until `kubernetes_version` changes,
+ * even if this release pairs that Kubernetes version with another etcd minor version. An unrequested etcd upgrade could be irreversible,
+ * because an older etcd may be unable to read data that a newer etcd has written.
+ */
+function withVersions(document: Mapping, { kubernetesVersion, etcd }: VersionsInForce): Mapping {
+  const versioned =
+    'kubernetes_version' in document ? document : { ...document, kubernetes_version: kubernetesVersion };
+  if (etcd === undefined || versioned['kubernetes_version'] !== kubernetesVersion) return versioned;
+  const images = versioned['images'] ?? {};
+  const defaultImage = defaultImages(kubernetesVersion).etcd;
+  const storedImage = defaultImage.replace(/:[^:]+$/u, `:${etcd}`);
+  if (!isMapping(images) || 'etcd' in images || isSameMinor(defaultImage, storedImage)) return versioned;
+  const { registry_mirror: mirror } = images;
+  return {
+    ...versioned,
+    images: { ...images, etcd: typeof mirror === 'string' ? mirrored(storedImage, mirror) : storedImage },
+  };
+}
+
+function isSameMinor(...images: [string, string]): boolean {
+  const [one, other] = images.map(versionOfImage).map((version) => version && minorOf(version));
+  return one === other;
 }

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { defaultImages } from '../images.ts';
+import { document } from '../testing/minimal.ts';
 import { defaultKubernetesVersion, legacyKubernetesVersion } from '../versions/minors.ts';
 import { parseAcceptedDeclaration, parseDeclaration } from './parse.ts';
-import { document } from '../testing/minimal.ts';
-import type { VersionsInForce } from './versions-in-force.ts';
+import type { VersionsInForce } from './parse.ts';
 
 const kubernetesVersion = defaultKubernetesVersion;
 const { etcd } = defaultImages(kubernetesVersion);

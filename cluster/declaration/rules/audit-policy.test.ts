@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { auditPolicyFinding } from './audit-policy.ts';
+import { auditPolicyFinding } from '../schema/options-schema.ts';
 
 const policy = (verbs: string) =>
   `apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: None, verbs: [${verbs}]}]`;

@@ -1,5 +1,11 @@
 import { z } from 'zod';
 import { encryptionProviders } from '../../encryption/cipher.ts';
+import { isDnsSubdomain } from '../kubernetes-names.ts';
+import type { Finding } from '../problems/problem.ts';
+import { canonicalAddress, nodeAddressFinding } from '../rules/address-rules.ts';
+import { scheduleFinding } from '../rules/cron-schedule.ts';
+import { pathFinding } from '../rules/mounts.ts';
+import { httpsUrlFinding, httpUrlFinding } from '../rules/webhook-url.ts';
 import {
   numberBetween,
   withRule,
@@ -9,12 +15,8 @@ import {
   intBetween,
   vaultEntryNameSchema,
 } from './field.ts';
+import type { PathFinding } from './field.ts';
 import { addressSchema, hostKeySchema, sshPort, sshUser } from './node-schema.ts';
-import { pathFinding } from '../rules/mounts.ts';
-import type { Finding } from '../problems/problem.ts';
-import { scheduleFinding } from '../rules/cron-schedule.ts';
-import { repeatedNames, serverNameFinding } from '../rules/server-names.ts';
-import { httpsUrlFinding, httpUrlFinding } from '../rules/webhook-url.ts';
 
 const DAY_SECONDS = 86_400;
 
@@ -301,3 +303,31 @@ export const updateStrategySchema = strict({
         'one at a time.',
     ),
 });
+
+/** Validates an additional name or address (SAN) for the certificates of the API servers. */
+function serverNameFinding(text: string): Finding | undefined {
+  if (canonicalAddress(text) !== undefined || /^[\d.]+$/.test(text)) return nodeAddressFinding(text);
+  if (isDnsSubdomain(text)) return undefined;
+  return {
+    code: 'invalid-name',
+    want: 'a DNS name such as k8s.example.com, or an IP address',
+    hint: invalidNameHint(text),
+  };
+}
+
+function invalidNameHint(text: string): string {
+  if (text.startsWith('*')) return 'wildcards are not supported: list each name';
+  if (text.includes('/') || /:\d+$/.test(text)) return 'write only the name, without https://, port or path';
+  return /[A-Z]/.test(text)
+    ? 'write it in lower case'
+    : 'use only letters, digits, hyphens and dots, and at most 253 characters';
+}
+
+/** Reports names that repeat an earlier entry. */
+function repeatedNames(names: readonly string[]): PathFinding[] {
+  return names.flatMap((name, index) => {
+    const first = names.indexOf(name);
+    const finding = { code: 'duplicate', want: 'each name once', hint: `entry ${first} has the same name` };
+    return first === index ? [] : [{ at: [index], finding }];
+  });
+}

@@ -1,7 +1,7 @@
 import { CkeError } from '../../../cluster/errors.ts';
 import type { Rotatable } from '../../../cluster/certificates/trust.ts';
 import { checkKeyChange } from '../../../workflows/encryption/key-change-check.ts';
-import { lookAtRotation } from '../../../workflows/certificates/rotation-check.ts';
+import { lookAtRotation } from '../../../workflows/certificates/rotate-authority.workflow.ts';
 import type { Run } from '../calls/calls.ts';
 import { logTrace } from '../model/world.ts';
 import type { Simulation } from '../simulation.ts';
