@@ -1,17 +1,18 @@
 import { spawn } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import process, { env } from 'node:process';
 import { run as runProgram } from '../../../lab/command.ts';
 import { registryProgram } from '../../../lab/servers/registry.ts';
 import { dockerOf } from '../support/containers.ts';
-import { declaredNames } from '../support/declaration.ts';
 import { lab, until } from '../support/harness.ts';
 
 const port = 5443;
+/** The nodes resolve this name to the gateway, and the certificate of the lab's own registry covers it. */
+const host = `registry.example.com:${port}`;
 const login = { username: 'robot', password: 'right-and-long' };
 
-/** A registry on the lab's network bridge that requires a login and has a self-signed certificate. */
+/** A registry on the lab's network bridge that requires a login. */
 export interface Registry {
   /** `host:port`, as used in image names. */
   readonly host: string;
@@ -22,38 +23,22 @@ export interface Registry {
   stop(): void;
 }
 
-/** Starts Debian's docker-registry, and makes the nodes trust its certificate, as an operator would. */
+/** Starts Debian's docker-registry. Its certificate is from the lab's CA, because a running containerd would not notice a new root CA. */
 export async function startRegistry(): Promise<Registry> {
   const { gateway } = lab.record();
-  const host = `${gateway}:${port}`;
   const directory = join(lab.paths.directory, 'registry');
   mkdirSync(join(directory, 'data'), { recursive: true });
   const pathOf = (name: string) => join(directory, name);
-  const keyArguments = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-keyout', pathOf('key.pem')];
-  const subjectArguments = ['-subj', '/CN=registry', '-addext', `subjectAltName=IP:${gateway}`];
-  // Keep one certificate for the lifetime of the lab, because containerd reads the system's root CAs only once.
-  if (!existsSync(pathOf('ca.crt')))
-    await runProgram('openssl', [
-      'req',
-      '-x509',
-      ...keyArguments,
-      '-days',
-      '2',
-      ...subjectArguments,
-      '-out',
-      pathOf('ca.crt'),
-    ]);
   writeFileSync(pathOf('htpasswd'), `${login.username}:${await bcrypt(login.password)}\n`, { mode: 0o600 });
-  writeFileSync(pathOf('config.yml'), configuration(host, pathOf));
+  writeFileSync(pathOf('config.yml'), configuration(gateway, pathOf));
   const child = spawn(await registryProgram(), ['serve', pathOf('config.yml')], { stdio: 'ignore', env: { ...env } });
   const stop = () => void child.kill('SIGKILL');
   process.once('exit', stop);
-  await until('the registry', () => asksForLogin(host, pathOf('ca.crt')), { seconds: 30 });
-  for (const name of declaredNames) await installRegistryCa(name, host, readFileSync(pathOf('ca.crt'), 'utf8'));
+  await until('the registry', () => asksForLogin(gateway), { seconds: 30 });
   return {
     host,
     login: `${login.username}:${login.password}`,
-    push: (image, name) => pushToRegistry(host, image, name),
+    push: pushToRegistry,
     stop,
   };
 }
@@ -61,28 +46,25 @@ export async function startRegistry(): Promise<Registry> {
 const bcrypt = (password: string): Promise<string> =>
   runProgram('perl', ['-e', 'print crypt($ARGV[0], q($2y$05$abcdefghijklmnopqrstuu))', password]);
 
-function configuration(host: string, pathOf: (name: string) => string): string {
+function configuration(gateway: string, pathOf: (name: string) => string): string {
   return JSON.stringify({
     version: 0.1,
     storage: { filesystem: { rootdirectory: pathOf('data') } },
-    http: { addr: host, tls: { certificate: pathOf('ca.crt'), key: pathOf('key.pem') } },
+    http: {
+      addr: `${gateway}:${port}`,
+      tls: { certificate: lab.paths.pki('registry.crt'), key: lab.paths.pki('registry.key') },
+    },
     auth: { htpasswd: { realm: 'lab', path: pathOf('htpasswd') } },
   });
 }
 
-async function asksForLogin(host: string, caFile: string): Promise<true | undefined> {
-  const argv = ['--silent', '--output', '/dev/null', '--write-out', '%{http_code}', '--cacert', caFile];
-  return (await runProgram('curl', [...argv, `https://${host}/v2/`])) === '401' || undefined;
+async function asksForLogin(gateway: string): Promise<true | undefined> {
+  const output = ['--silent', '--output', '/dev/null', '--write-out', '%{http_code}'];
+  const connection = ['--noproxy', '*', '--resolve', `${host}:${gateway}`, '--cacert', lab.paths.pki('ca.crt')];
+  return (await runProgram('curl', [...output, ...connection, `https://${host}/v2/`])) === '401' || undefined;
 }
 
-/** Installs the CA on a node. Docker reads certs.d at each pull; containerd reads the system's root CAs only at its first pull. */
-async function installRegistryCa(name: string, host: string, caPem: string): Promise<void> {
-  const [docker, system] = [`/etc/docker/certs.d/${host}`, '/etc/ssl/certs'];
-  const script = `mkdir -p ${docker} ${system} && tee ${docker}/ca.crt >>${system}/ca-certificates.crt`;
-  await lab.node(name).exec(['sh', '-ec', script], caPem);
-}
-
-async function pushToRegistry(host: string, image: string, name: string): Promise<string> {
+async function pushToRegistry(image: string, name: string): Promise<string> {
   if ((await lab.node('cp-1').tryExec(['docker', 'image', 'inspect', image])).code !== 0)
     await lab.node('cp-1').exec(['docker', 'pull', image]);
   const docker = dockerOf(lab.node('cp-1'));
