@@ -353,6 +353,9 @@ const runs: Run[] = [
     run('rotateAuthority', 'full-run', rotation, {
       activities: { beginRotation: answers(rotating), lookAtRotation: answers(rotationWaits) },
     }),
+    run('rotateAuthority', 'full-run-without-approval', rotation, {
+      activities: { missingForRotation: answers(because) },
+    }),
     run('pullImages', 'full-run', pull(201), { activities: { bringImages: answers({ pulled: 1 }) } }),
   ].map((full): Run => ({ ...full, ends: 'CONTINUED_AS_NEW' })),
 ];
