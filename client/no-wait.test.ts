@@ -40,7 +40,7 @@ function fakeRunningCampaign(...queryResults: object[]): { queryCount: () => num
     describe: async () => ({ status: { name: 'RUNNING' }, raw: {} }),
     query: async () => queryResults[Math.min(queries++, queryResults.length - 1)],
   };
-  vi.mocked(startCampaign).mockResolvedValue(handle as never);
+  vi.mocked(startCampaign).mockResolvedValue(handle);
   return { queryCount: () => queries };
 }
 

@@ -1,19 +1,16 @@
 import { setFlagsFromString } from 'node:v8';
 import { Client } from '@temporalio/client';
-import type { Payload, PayloadCodec } from '@temporalio/common';
 import { Runtime } from '@temporalio/worker';
 import { createActivities } from '../activities/create-activities.ts';
 import { readCodecToken } from '../activities/manager/payloads/codec-callers.ts';
 import { serveCodec } from '../activities/manager/payloads/codec-server.ts';
 import { createPayloadCodec } from '../activities/manager/payloads/codec.ts';
 import { openPayloadKeyring } from '../activities/manager/payloads/open.ts';
-import { keyIdOf } from '../activities/manager/payloads/sealed.ts';
 import { deleteSchedule } from '../activities/manager/schedules.ts';
 import { loadSettings } from '../activities/manager/settings.ts';
 import { CkeError, describeComplaint } from '../cluster/errors.ts';
 import { escapeControlCharacters } from '../cluster/foreign-text.ts';
 import { clusterWorkflowId, taskQueue, wake, watchQueue } from '../workflows/contracts.ts';
-import { unencryptedMark } from '../workflows/manager/payload-converter.ts';
 import { scheduledTypes, scheduleId } from '../workflows/table.ts';
 import { failureConverterPath, loadWorkflowBundle } from './bundle.ts';
 import { registerCertificateGauges, registerManagerCertificateGauge } from './certificate-gauges.ts';
@@ -24,6 +21,7 @@ import { parseKillAt, withKillAt } from './kill-at.ts';
 import { logLevel, createLogger } from './logger.ts';
 import { onRenewal, ownCertificates, certificateRenewedMessage } from './renewed-certificates.ts';
 import { connectTemporal, createWorker, serveQueue, type WorkerParts } from './temporal.ts';
+import { markUnencrypted } from './unencrypted.ts';
 
 /** grpc-js, which etcd3 uses, sets a TLS option that Node.js will remove. Operators can't do anything about the warning. */
 process.noDeprecation = true;
@@ -118,21 +116,3 @@ main().catch((error: unknown) => {
 async function deleteSchedules(client: Client, cluster: string): Promise<void> {
   for (const type of scheduledTypes) await deleteSchedule(client, scheduleId(type, cluster));
 }
-
-/** Wraps a payload codec so that decoding marks unencrypted payloads. `workflows/manager/interceptors.ts` refuses inputs that have this mark. */
-export function markUnencrypted(codec: PayloadCodec): PayloadCodec {
-  return {
-    encode: (payloads) => codec.encode(payloads),
-    async decode(payloads) {
-      const decoded = await codec.decode(payloads);
-      return decoded.map((payload, index) => (isEncrypted(payloads[index]) ? payload : marked(payload)));
-    },
-  };
-}
-
-const isEncrypted = (payload: Payload | undefined): boolean => payload !== undefined && keyIdOf(payload) !== undefined;
-
-const marked = (payload: Payload): Payload => ({
-  ...payload,
-  metadata: { ...payload.metadata, [unencryptedMark]: Buffer.from('yes') },
-});

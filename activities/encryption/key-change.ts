@@ -160,11 +160,11 @@ interface KmsVersionCheck {
  * server polls its KMS plugin once a minute, and exposes the hash of the key id in its metrics.
  */
 export async function whyKmsVersionNotInUse(input: KmsVersionCheck): Promise<string | undefined> {
-  const { declaration, version, excludedNodes, kubernetes } = input;
+  const { declaration, version, kubernetes } = input;
   const credentials = await input.credentials.kubernetes(declaration);
   const wanted = keyIdHash(version);
   const reasons = controlPlanes(declaration)
-    .filter(({ name }) => !excludedNodes.includes(name))
+    .filter(({ name }) => !input.excludedNodes.includes(name))
     .map(async ({ name, address }) => {
       const seen = await kubernetes.kmsKeyId({ address, credentials });
       if (seen.state === 'unknown')

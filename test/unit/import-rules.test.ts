@@ -1,4 +1,7 @@
+import { globSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { repository } from '../../lab/state.ts';
 import { importsIn, importsOf, loadedFrom, type Import } from '../../packages/imports.ts';
 
 const folders = ['cluster', 'workflows', 'activities', 'worker', 'client', 'lab', 'packages', 'test'];
@@ -54,6 +57,37 @@ describe('which top-level folder may import which', () => {
   });
 });
 
+describe('the shape of the tree', () => {
+  test('no folder has more than 25 source files', () => {
+    const sources = globSync(`{${folders.join()}}/**/*.ts`, { cwd: repository, exclude: ['**/*.test.ts'] });
+    expect(sources.length).toBeGreaterThan(500);
+    const crowded = [...Map.groupBy(sources, dirname)].filter(([, files]) => files.length > 25);
+    expect(crowded.map(([folder, files]) => `${folder}: ${files.length}`)).toEqual([]);
+  });
+
+  test('no imports form a cycle, not even imports of types', () => {
+    expect(cyclesIn(imports)).toEqual([]);
+  });
+
+  test('a cycle is found, and a diamond is none', () => {
+    const among = (...pairs: string[]) => pairs.map(([from = '', to = '']) => ({ from, to }));
+    expect(cyclesIn(among('ab', 'bc', 'cd', 'db'))).toEqual(['b → c → d → b']);
+    expect(cyclesIn(among('ab', 'ac', 'bd', 'cd'))).toEqual([]);
+  });
+});
+
+function cyclesIn(all: readonly Pick<Import, 'from' | 'to'>[]): string[] {
+  const byImporter = Map.groupBy(all, ({ from }) => from);
+  const visited = new Set<string>();
+  const visit = (file: string, chain: string[]): string[] => {
+    if (chain.includes(file)) return [[...chain.slice(chain.indexOf(file)), file].join(' → ')];
+    if (visited.has(file)) return [];
+    visited.add(file);
+    return (byImporter.get(file) ?? []).flatMap(({ to }) => visit(to, [...chain, file]));
+  };
+  return [...byImporter.keys()].flatMap((file) => visit(file, []));
+}
+
 describe('transitive imports', () => {
   test.each([
     [
@@ -81,12 +115,13 @@ describe('the packages that cke-client loads at startup', () => {
   ])('%s: %j', (entry, packages) => {
     const loaded = [...loadedFrom(entry, staticImports).keys()];
     expect(loaded.filter((one) => !/\.ts$|^node:/.test(one)).sort()).toEqual(packages);
+    expect(loaded).not.toContain('activities/http.ts');
   });
 });
 
-/** An exception to `allowedImports`: workflows/ and cluster/steps/ may import types, but no values, from activities/. */
+/** An exception to `allowedImports`: workflows/ may import types, but no values, from activities/. */
 function isAllowedTypeImport({ from, to, use }: Import): boolean {
-  return /^(workflows|cluster\/steps)\//.test(from) && folderOf(to) === 'activities' && use === 'type';
+  return folderOf(from) === 'workflows' && folderOf(to) === 'activities' && use === 'type';
 }
 
 describe('how imports are read', () => {

@@ -1,9 +1,11 @@
 import { readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Client, Connection, WithStartWorkflowOperation } from '@temporalio/client';
-import { DefaultLogger, NativeConnection, Runtime } from '@temporalio/worker';
 import type { PayloadCodec } from '@temporalio/common';
+import { DefaultLogger, NativeConnection, Runtime } from '@temporalio/worker';
 import { inject } from 'vitest';
+import { createWorker } from '../../worker/temporal.ts';
+import { markUnencrypted } from '../../worker/unencrypted.ts';
 import {
   clusterWorkflowId,
   destroyWorkflowId,
@@ -15,8 +17,6 @@ import {
   type ReconcileRequest,
 } from '../../workflows/contracts.ts';
 import type { clusterWorkflow } from '../../workflows/index.ts';
-import { createWorker } from '../../worker/temporal.ts';
-import { markUnencrypted } from '../../worker/run.ts';
 import type { ScriptedActivities } from './script.ts';
 
 /** A test's handle on one cluster, which has a dedicated worker with the real workflow code and the given activities. */

@@ -3,7 +3,7 @@ import { Worker } from '@temporalio/worker';
 import { expect, inject, test } from 'vitest';
 import { createPayloadCodec } from '../../activities/manager/payloads/codec.ts';
 import { explainFailure } from '../../client/cli/failure.ts';
-import { markUnencrypted } from '../../worker/run.ts';
+import { markUnencrypted } from '../../worker/unencrypted.ts';
 import { clusterWorkflowId, replaceWorkflowId, requestReconcile, wake } from '../../workflows/contracts.ts';
 import { historiesDirectory } from './record.ts';
 import { scriptActivities } from './script.ts';

@@ -1,6 +1,6 @@
 import { defaultPayloadConverter, type PayloadConverter } from '@temporalio/common';
 
-/** The metadata key that the Temporal worker sets on a payload that arrived unencrypted (`worker/run.ts`). */
+/** The metadata key that the Temporal worker sets on a payload that arrived unencrypted (`worker/unencrypted.ts`). */
 export const unencryptedMark = 'cke-unencrypted';
 
 const unencrypted = new WeakSet<object>();

@@ -6,7 +6,7 @@ import { nodeNamed, workerNodesOf, controlPlaneNames } from '../nodes.ts';
 import { parseDeclaration } from './parse.ts';
 import { accepted, document, nodes, options, refused, worker } from '../testing/minimal.ts';
 
-const example = (name: string) => readFileSync(new URL(`../../examples/${name}.yaml`, import.meta.url));
+const example = (name: string) => readFileSync(new URL(`../../../examples/${name}.yaml`, import.meta.url));
 
 describe('the examples', () => {
   test.each(['demo', 'production'])('%s.yaml is valid and gives no warning', (name) => {

@@ -69,8 +69,14 @@ function plainValue(document: Document.Parsed, { text, lines }: { text: string; 
   const value: unknown = document.toJS({ maxAliasCount: -1 });
   if (value === null) return refused(empty);
   if (typeof value !== 'object' || Array.isArray(value)) return refused(notAMapping(value));
-  const lineOf = (steps: readonly PathStep[]) => lineAt(document, lines, steps);
-  return { outcome: 'read', value: { ...value }, text, lineOf, warnings: () => yaml11BooleanWarnings(document, lines) };
+  const lineOfPath = (steps: readonly PathStep[]) => lineAt(document, lines, steps);
+  return {
+    outcome: 'read',
+    value: { ...value },
+    text,
+    lineOf: lineOfPath,
+    warnings: () => yaml11BooleanWarnings(document, lines),
+  };
 }
 
 /** The line of the key or list entry at a path. If the file does not contain that path, the line of its nearest ancestor is returned. */
