@@ -1,6 +1,6 @@
 import { stderr } from 'node:process';
 
-/** A named piece of work and how long it took, for the table of timings in the report of the demo (`demo-report.ts`). */
+/** A named piece of work and how long it took, for the table of timings in the report of the demo (`lab/demo/report.ts`). */
 export interface PhaseTime {
   readonly phase: string;
   readonly milliseconds: number;

@@ -68,7 +68,7 @@ const longestPauseMilliseconds = 60_000;
 
 /**
  * Short, so that a new SSH key in Vault is used soon after a refused login. Most of these retries never reach sshd, because logins with
- * a refused key have their own backoff (see node/refused-logins.ts).
+ * a refused key have their own backoff (see activities/nodes/ssh/refused-logins.ts).
  */
 const longestPauseAfterRefusalMilliseconds = 10_000;
 

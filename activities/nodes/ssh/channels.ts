@@ -48,7 +48,7 @@ export async function openChannel(
 }
 
 /**
- * Runs a command and returns its stdout; the caller sets the deadline. Used only by `diagnosis.ts`, `authorized-keys.ts` and `machine.ts`;
+ * Runs a command and returns its stdout; the caller sets the deadline. Used only by `connection.ts`, `authorized-keys.ts` and `machine.ts`;
  * other code uses Docker.
  */
 export function execute(client: Client, command: string): Promise<string> {

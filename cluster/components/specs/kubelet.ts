@@ -13,7 +13,7 @@ import type { BindMount, FileSpec } from '../spec.ts';
 
 /**
  * The kubelet of a node. It runs in a container; `kubeletSeesHost` says whose files it sees. This program sets the node's
- * labels and taints (cluster/node-attributes), because a kubelet can add them only when it registers the node.
+ * labels and taints (cluster/nodes/attribute-changes.ts), because a kubelet can add them only when it registers the node.
  */
 export const kubelet: ComponentDefinition = {
   runs: 'always',

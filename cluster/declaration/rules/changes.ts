@@ -9,7 +9,7 @@ import { compareVersions, minorOf, parseVersion } from '../versions/versions.ts'
 import { networkChangeProblems } from './pod-network-rules.ts';
 
 /**
- * Checks a change using only the two declarations (D-04, D-06, D-09); rules that need the running cluster are in `cluster/decide/`.
+ * Checks a change using only the two declarations (D-04, D-06, D-09); rules that need the running cluster are in `cluster/apply/`.
  * Returns no problems if the change may be accepted.
  */
 export function validateChange(accepted: Declaration, desired: Declaration): Problem[] {
