@@ -7,7 +7,7 @@ import { text } from 'node:stream/consumers';
 import { createServer } from 'node:tls';
 import { expect, test } from 'vitest';
 import { createAuthority } from '../test/fixtures/etcd-certificates.ts';
-import { serveLegacyLoginProxy, legacyLoginsExpireAt } from './logins.ts';
+import { serveLegacyLoginProxy, legacyLoginsExpireAt } from './legacy-logins.ts';
 
 const caCreatedAt = new Date('2026-01-01T00:00:00Z');
 
