@@ -50,6 +50,8 @@ test.each<['askForReboot' | 'lookAtReboot', ErrorCode, Remedy]>([
 test.each<['askForReboot' | 'lookAtReboot', ErrorCode]>([
   ['askForReboot', 'InvalidRequest'],
   ['lookAtReboot', 'StalePlan'],
+  ['lookAtReboot', 'DeclarationMissing'],
+  ['lookAtReboot', 'ClusterDestroyed'],
 ])('if %s is refused with %s, the request fails', async (activity, code) => {
   fake.activities[activity].mockRejectedValueOnce(failure(code, 'never'));
   await expect(reboot()).rejects.toMatchObject({ cause: { type: code } });

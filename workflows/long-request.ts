@@ -74,10 +74,13 @@ type Part = 'record' | 'check';
 /**
  * An outage is never final. Before the request is recorded, every error that needs a person is final: nothing has changed yet, and the
  * person's command shows the error. A recorded request goes on with or without its workflow, so the workflow also outlasts errors that a
- * person can mend, such as a missing right in Vault. It fails only if a later change has superseded the request.
+ * person can mend, such as a missing right in Vault. It fails only if a later change has superseded the request, or if the
+ * cluster is gone. (Up to release 0.2.0, rotations went on even then.)
  */
 function isFinal(part: Part, { remedy, code }: Complaint): boolean {
-  return remedy === 'never' && (part === 'record' || code === 'StalePlan');
+  if (remedy !== 'never') return false;
+  const isObsolete = code === 'StalePlan' || code === 'DeclarationMissing' || code === 'ClusterDestroyed';
+  return part === 'record' || (isObsolete && wf.patched('obsolete requests end'));
 }
 
 /** Up to release 0.2.0, any failure ended these workflows. True while the history of such a run is replayed. */
