@@ -38,6 +38,10 @@ function withAttributes(...attributes: string[][]): string {
 }
 
 describe('parsing a certificate signing request', () => {
+  test('a text that begins with # is not taken for an encoded value', () => {
+    expect(readCsr(csr('/CN=a/O=dev/OU=#dev')).organizations).toEqual(['dev']);
+  });
+
   test('reads the subject of a user in two groups', () => {
     const { publicKey, ...read } = readCsr(csr('/C=JP/O=viewers/O=Entwicklung Köln/OU=a/OU=b/CN=alice'));
     expect(read).toEqual({

@@ -63,7 +63,8 @@ function subjectIn(name: Name): Subject {
   const valuesOf = (type: string) => {
     const values = name.getField(type);
     // For a value that is not a text, `getField` returns its encoding in hex, and `toJSON` the same after a `#`.
-    if (values.some((value) => fields.includes(`#${value}`))) throw new Error(`the value of ${type} is not a text`);
+    if (values.some((value) => /^(?:[\da-f]{2}){2,}$/u.test(value) && fields.includes(`#${value}`)))
+      throw new Error(`the value of ${type} is not a text`);
     return [...new Set(values)];
   };
   return {
