@@ -105,7 +105,7 @@ async function requireNoEtcdMembership({ store }: DepartureDeps, { cluster, node
     code: 'QuorumAtRisk',
     message: `${node} can't be cleaned up: its etcd membership is still recorded`,
     node,
-    want: 'the etcd member and its record to be removed first (safety rule W-08 in docs/reference/rules.md)',
+    want: 'the etcd member and its record to be removed first (safety rule W-08 in docs/reference/rules.md#w-08)',
     remedy: 'never',
   });
 }

@@ -11,7 +11,7 @@ export function requireAllowed(verdict: Verdict, action: string): void {
   throw new CkeError({
     code: 'QuorumAtRisk',
     message: `${why} to ${action}: ${verdict.because}`,
-    want: `the conditions of safety rule ${verdict.rule} (see docs/reference/rules.md)`,
+    want: `the conditions of safety rule ${verdict.rule} (see docs/reference/rules.md#${verdict.rule.toLowerCase()})`,
     remedy: 'retry',
   });
 }

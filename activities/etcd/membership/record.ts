@@ -64,7 +64,7 @@ export function memberDataAtRiskError(node: string, rule: string, because: strin
     code: 'QuorumAtRisk',
     message: `etcd on ${node} is left alone: ${because}`,
     node,
-    want: `the conditions of safety rule ${rule} (see docs/reference/rules.md)`,
+    want: `the conditions of safety rule ${rule} (see docs/reference/rules.md#${rule.toLowerCase()})`,
     remedy: 'never',
   });
 }
