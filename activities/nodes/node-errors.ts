@@ -106,8 +106,9 @@ export function unusableKey(target: NodeTarget): CkeError {
   });
 }
 
-export function hostKeyChanged(target: NodeTarget, keys: { got: string; want: string }): CkeError {
-  const [presentedKey = ''] = keys.got.split(', ');
+export function hostKeyChanged(target: NodeTarget, keys: { presented: string[]; want: string }): CkeError {
+  const got = keys.presented.join(', ') || 'no host key of the known type';
+  const [presentedKey = 'FINGERPRINT'] = keys.presented;
   const acceptKeyAdvice =
     target.hostKey === undefined
       ? `check that its console shows the same key, then: cke-client ssh accept-host-key ${target.name} ${presentedKey}`
@@ -115,8 +116,9 @@ export function hostKeyChanged(target: NodeTarget, keys: { got: string; want: st
   return nodeError(target, {
     code: 'NodeHostKeyChanged',
     sentence: 'the host key differs from the known key: the node is quarantined, and nothing was sent to the server',
-    ...keys,
-    fix: `find out which machine answers at ${target.address} with ${keys.got}; if ${target.name} was reinstalled, ${acceptKeyAdvice}`,
+    got,
+    want: keys.want,
+    fix: `find out which machine answers at ${target.address} with ${got}; if ${target.name} was reinstalled, ${acceptKeyAdvice}`,
     remedy: 'never',
   });
 }

@@ -63,7 +63,7 @@ export async function dial(options: DialOptions): Promise<DialResult> {
     if (result.unexpectedKey !== undefined) presentedKeys.push(result.unexpectedKey);
   }
   const want = describePolicy(policy);
-  throw hostKeyChanged(target, { got: presentedKeys.join(', ') || 'no host key of the known type', want });
+  throw hostKeyChanged(target, { presented: presentedKeys, want });
 }
 
 /** A successful login, or a host key mismatch. `unexpectedKey` is the fingerprint of the server's key, if it presented one. */

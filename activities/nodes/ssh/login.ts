@@ -94,7 +94,7 @@ export async function sshLogin(
     const pinnedPolicy = hostKeyPolicy(pinned);
     if (!acceptsHostKey(pinnedPolicy, hostKey)) {
       client.destroy();
-      throw hostKeyChanged(target, { got: fingerprintOf(hostKey), want: describePolicy(pinnedPolicy) });
+      throw hostKeyChanged(target, { presented: [fingerprintOf(hostKey)], want: describePolicy(pinnedPolicy) });
     }
   }
   return { client, keyDigest: digest(key), checkedAt: Date.now() };
