@@ -2,8 +2,7 @@ import { canonicalJson } from '../../cluster/canonical.ts';
 import { describeSubject } from '../../cluster/approvals/approval.ts';
 import { heldCertificates } from '../../cluster/certificates/held.ts';
 import type { Component } from '../../cluster/components/component.ts';
-import { componentSpec } from '../../cluster/components/component-spec.ts';
-import { wantedSpec } from '../../cluster/components/rollout/wanted-spec.ts';
+import { installationOf } from '../../cluster/components/rollout/wanted-spec.ts';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { nodeNamed } from '../../cluster/declaration/nodes.ts';
 import { attributeChanges } from '../../cluster/nodes/attribute-changes.ts';
@@ -57,12 +56,16 @@ function stepFingerprint({ approvals: _approvals, ...step }: Step, revision: num
 /** What a step does on a node, as far as neither the step's fields nor the declaration's text tell. */
 function effectOn(name: string, step: Step, facts: ClusterFacts): unknown {
   const { kubernetes, records } = facts.observation;
+  const installed = (component: Component) => ({
+    ...installationOf(component, name, facts),
+    certificates: heldCertificates(facts.observation, name, component),
+  });
   switch (step.kind) {
     case 'run-component':
     case 'renew-certificates':
-      return installationOf(step.component, name, facts);
+      return installed(step.component);
     case 'restart-etcd-member':
-      return installationOf('etcd', name, facts);
+      return installed('etcd');
     case 'update-node-attributes':
       return attributesToChange(name, facts);
     case 'install-cni-configuration':
@@ -78,19 +81,6 @@ function effectOn(name: string, step: Step, facts: ClusterFacts): unknown {
     default:
       return undefined;
   }
-}
-
-/** The spec that a component gets, and what decides which of its files are written anew. */
-function installationOf(component: Component, name: string, { declaration, observation }: ClusterFacts): unknown {
-  const node = nodeNamed(declaration, name);
-  const wanted = node && wantedSpec({ declaration, observation, node }, component);
-  const seen = observation.nodes[name];
-  return {
-    spec: wanted && componentSpec(wanted),
-    isDamaged: seen?.state === 'observed' && seen.damage?.[component] !== undefined,
-    certificates: heldCertificates(observation, name, component),
-    reissues: observation.records.rotations,
-  };
 }
 
 function attributesToChange(name: string, { declaration, observation }: ClusterFacts): unknown {

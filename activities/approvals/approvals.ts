@@ -54,14 +54,13 @@ export function approvalFacts(
 }
 
 /**
- * Releases up to 0.2.0 hashed the sentence in `to` where `change` is hashed now. Their request for the same container and revision keeps
+ * Releases up to 0.2.0 hashed the sentence in `to` where `change` is hashed now. Their request for the same container, revision and reason keeps
  * its fingerprint, and with it its answer, until it expires.
  */
 function formerFingerprint(valid: ReadonlyMap<string, ApprovalRecord>, subject: HashedSubject): string | undefined {
   if (subject.change === undefined) return undefined;
-  return [...valid.values()].find(
-    ({ to, fingerprint }) => fingerprint === shortHashOf(subjectText({ ...subject, change: to })),
-  )?.fingerprint;
+  const fingerprint = shortHashOf(subjectText({ ...subject, change: subject.to }));
+  return valid.has(fingerprint) ? fingerprint : undefined;
 }
 
 /** Returns a recorded approval request without its answer, for use in plans and reports. */

@@ -9,7 +9,7 @@ import { machineAddress } from '../maintenance/repair.ts';
 import type { ContainerTarget, Target } from '../reconcile/step-base.ts';
 import type { Step } from '../reconcile/step.ts';
 import { formerControlPlanes, imageOf, usableNode, type Facts } from '../reconcile/facts.ts';
-import { apiServerCiphers } from '../encryption/key-change.ts';
+import { installationOf } from '../components/rollout/wanted-spec.ts';
 
 /** A risk that a step carries. The approval policy may require an approval for the risk. */
 export interface Risk {
@@ -107,13 +107,12 @@ function isNodeRemovalStep(step: Step): boolean {
   return nodeRemovalStepKinds.includes(step.kind);
 }
 
-function outageRisks({ kind, disruption }: Step, target: Target | ContainerTarget, { observation }: Facts): Risk[] {
+function outageRisks(step: Step, target: Target | ContainerTarget, facts: Facts): Risk[] {
+  const { kind, disruption } = step;
   if (disruption !== 'outage') return [];
   const container = 'containerId' in target ? target.containerId?.slice(0, 12) : undefined;
-  // The revision determines the new spec, except for the ciphers of an API server.
-  const { encryption } = observation.records;
-  const ciphers = kind === 'run-component' && encryption ? apiServerCiphers(encryption) : [];
-  const change = canonicalJson({ ciphers });
+  const component = replacedComponent(step);
+  const change = canonicalJson(component ? installationOf(component, target.node, facts) : {});
   const subject = { kind, target: target.node, from: container ?? 'as it is', to: target.because, change };
   return [{ risk: 'outage', subject, because: `no other instance is available during this step; ${target.because}` }];
 }

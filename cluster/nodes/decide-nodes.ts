@@ -145,13 +145,22 @@ export const reachability: PlanningRule = ({ declaration, observation, setAside 
       const advice =
         fix ?? (code === 'NodeUnreachable' ? `bring ${name} back, or take it out of the declaration` : undefined);
       return [
-        { gate: 'node-unreachable', code, kind, node: name, because, ...(advice !== undefined && { fix: advice }) },
+        {
+          gate: 'node-unreachable',
+          code,
+          kind,
+          node: name,
+          because,
+          quote: because,
+          ...(advice !== undefined && { fix: advice }),
+        },
       ];
     }),
     ...setAside.map(({ step, node, component, code, because, fix }) => ({
       gate: 'step-failed',
       code,
       kind: step,
+      quote: because,
       ...(node !== undefined && { node }),
       ...(component && { component }),
       because,

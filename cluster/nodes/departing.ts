@@ -5,10 +5,16 @@ import { podsLeft } from '../maintenance/drain.ts';
 import { kubernetesNode } from '../view.ts';
 import { whyNotObserved } from '../observation.ts';
 import type { DepartingNode, DrainRecord, KubernetesNode, Observation } from '../observation.ts';
-import type { Blocker } from '../plan.ts';
 import type { Step } from '../reconcile/step.ts';
 import type { Target } from '../reconcile/step-base.ts';
-import { nothing, type Contribution, type Facts, type FoundWait, type Reason } from '../reconcile/facts.ts';
+import {
+  nothing,
+  type Contribution,
+  type Facts,
+  type FoundBlocker,
+  type FoundWait,
+  type Reason,
+} from '../reconcile/facts.ts';
 import { secondsBetween } from '../reconcile/seconds-between.ts';
 import { whyNotWithdrawn } from '../components/rollout/withdrawal.ts';
 
@@ -71,14 +77,14 @@ export interface DepartureAction {
   target: Target;
 }
 
-export type DepartureStage = { blockers?: Blocker[] } & (
+export type DepartureStage = { blockers?: FoundBlocker[] } & (
   | DepartureAction
   | { kind: 'wait'; waits: FoundWait[] }
   | { kind: 'held'; held: Contribution['held'] }
   | { kind: 'note'; note: string }
 );
 
-const isDepartureAction = (stage: DepartureStage): stage is DepartureAction & { blockers?: Blocker[] } =>
+const isDepartureAction = (stage: DepartureStage): stage is DepartureAction & { blockers?: FoundBlocker[] } =>
   'target' in stage;
 
 function nextDepartureStage(facts: Facts, name: string, { seen }: DepartingNode): DepartureStage {
@@ -206,14 +212,23 @@ interface OverdueDrain {
   timeoutSeconds: number;
 }
 
-function overdueDrainBlocker({ facts, name, pods, record, elapsedSeconds, timeoutSeconds }: OverdueDrain): Blocker {
-  const podReasons = pods.slice(0, 5).map((pod) => `${pod}: ${whyPodRemains(record, pod, name).because}`);
+function overdueDrainBlocker({
+  facts,
+  name,
+  pods,
+  record,
+  elapsedSeconds,
+  timeoutSeconds,
+}: OverdueDrain): FoundBlocker {
+  const remaining = pods.slice(0, 5).map((pod) => ({ pod, ...whyPodRemains(record, pod, name) }));
+  const podReasons = remaining.map(({ pod, because }) => `${pod}: ${because}`);
   const remainingPods = `${podsLeft(pods)} (${podReasons.join('; ')})`;
   return {
     gate: 'drain',
     code: 'NotHealthy',
     node: name,
     because: `${name} is not drained after ${elapsedSeconds} s (the limit is ${timeoutSeconds} s): ${remainingPods}`,
+    quote: remaining.map(({ quote }) => quote).join(' '),
     fix:
       'make these pods evictable or delete them (relax their PodDisruptionBudget, add replicas, or run kubectl delete pod)' +
       (isDeparted(facts, name) ? `, or declare ${name} again` : ''),

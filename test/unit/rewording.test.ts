@@ -148,14 +148,26 @@ describe('the approval of an outage', () => {
   test.each<readonly [string, PendingApproval]>([
     ['this release', current!],
     ...Object.entries(earlier).map(([release, { outage }]) => [`release ${release}`, outage] as const),
-  ])('that %s has recorded holds in any wording, but for one container and revision only', (_, request) => {
+  ])('that %s has recorded holds for one container and revision only', (_, request) => {
     const records = [granted(request)];
-    for (const facts of [onlyApiServerChange(), inOtherWords()])
-      expect(planWith(facts, records).steps).toMatchObject([{ risk: 'outage', approvals: [request.fingerprint] }]);
+    expect(planWith(onlyApiServerChange(), records).steps).toMatchObject([
+      { risk: 'outage', approvals: [request.fingerprint] },
+    ]);
     expect(planWith(onlyApiServerChange(), records, 2).steps).toEqual([]);
     const later = onlyApiServerChange();
     requireObservedNode(later, 'cp-1').containers['kube-apiserver']!.id = 'another';
     expect(planWith(later, records).steps).toEqual([]);
+  });
+
+  test('holds in any wording, but not if damaged files would be written too', () => {
+    const [facts, records] = [inOtherWords(), [granted(current!)]];
+    expect(planWith(facts, records).steps).toMatchObject([{ approvals: [current!.fingerprint] }]);
+    requireObservedNode(facts, 'cp-1').damage = { 'kube-apiserver': 'a file is missing' };
+    expect(planWith(facts, records).pending).toHaveLength(1);
+  });
+
+  test.each(Object.entries(earlier))('of release %s holds only for the reason that was approved', (_, { outage }) => {
+    expect(planWith(inOtherWords(), [granted(outage)]).steps).toEqual([]);
   });
 });
 
@@ -178,6 +190,16 @@ describe('blockers and waits', () => {
         ['worker-14', undefined],
       ]);
     for (const one of [waits, reworded(waits)]) expect(mergeWaitsByReason(facts, one)).toHaveLength(3);
+  });
+
+  test('of failed steps are merged only if the errors are the same', () => {
+    const setAside = workers.map((node, index) => ({
+      step: 'prepare-nodes' as const,
+      node,
+      code: 'PreflightFailed' as const,
+      because: `${node}: ${index < 12 ? 'swap is on' : 'a port is in use'}`,
+    }));
+    expect(decide({ ...facts, setAside }).blockers.map(({ others }) => others)).toEqual([11, undefined, undefined]);
   });
 
   test('are shown by `why` for the node that causes them, in any wording', () => {

@@ -1,8 +1,9 @@
-import type { componentSpec } from '../component-spec.ts';
+import { componentSpec } from '../component-spec.ts';
 import type { Component } from '../component.ts';
 import type { Declaration, NodeDeclaration } from '../../declaration/declaration.ts';
 import { apiServerCiphers } from '../../encryption/key-change.ts';
-import type { ClusterRecords } from '../../observation.ts';
+import { nodeNamed } from '../../declaration/nodes.ts';
+import type { ClusterRecords, Observation } from '../../observation.ts';
 import { etcdMembershipOf } from '../../etcd/membership/etcd-membership.ts';
 
 interface WantedSpecContext {
@@ -29,4 +30,20 @@ export function wantedSpec(
   if (component !== 'etcd') return wanted;
   const membership = etcdMembershipOf({ declaration, observation, node });
   return membership && { ...wanted, membership };
+}
+
+/** What a step that replaces a container would install, as data for the fingerprints of approvals and saved plans. */
+export function installationOf(
+  component: Component,
+  name: string,
+  { declaration, observation }: { declaration: Declaration; observation: Observation },
+): object {
+  const node = nodeNamed(declaration, name);
+  const wanted = node && wantedSpec({ declaration, observation, node }, component);
+  const seen = observation.nodes[name];
+  return {
+    spec: wanted && componentSpec(wanted),
+    isDamaged: seen?.state === 'observed' && seen.damage?.[component] !== undefined,
+    reissues: observation.records.rotations,
+  };
 }
