@@ -16,6 +16,7 @@ export class RunReporter implements Reporter {
   onTestCaseResult(test: TestCase): void {
     const { state, errors } = test.result();
     if (state === 'failed') printFailures(test.fullName, errors ?? []);
+    else if (test.diagnostic()?.flaky) printFailures(`an earlier attempt of ${test.fullName}`, errors ?? []);
   }
 
   onTestSuiteResult(suite: TestSuite): void {
