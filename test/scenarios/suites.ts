@@ -93,7 +93,8 @@ export const suites: Readonly<Record<string, Suite>> = {
     ],
   },
   encryption: { runs: 'in turn', scenarios: ['encryption/secrets-key', 'encryption/canaries', 'encryption/kms'] },
-  maintenance: { runs: 'in turn', scenarios: ['maintenance/reboots', 'maintenance/repairs'] },
+  reboots: { runs: 'in turn', scenarios: ['maintenance/reboots'] },
+  repairs: { runs: 'in turn', scenarios: ['maintenance/repairs'] },
   install: { runs: 'in turn', scenarios: ['manager/installed-package', 'docs/getting-started'] },
   manager: { runs: 'for releases', limitMinutes: 150, scenarios: ['manager/manager', 'manager/older-manager'] },
   'three-managers': {
