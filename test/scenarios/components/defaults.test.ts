@@ -63,7 +63,7 @@ describe('a cluster declared with `defaults: 1`, the older set of default settin
     await lab.startWorkers();
     expect(await apply(writeDeclaration(withDefaults1))).toMatchObject({ outcome: 'converged' });
     await prepareKubectl();
-    await kubectl('apply', '--filename', join(repository, 'lab', 'demo-workload.yaml'));
+    await kubectl('apply', '--filename', join(repository, 'lab/demo/workload.yaml'));
     await kubectl('rollout', 'status', 'deployment/echo', '--timeout=120s');
   });
 

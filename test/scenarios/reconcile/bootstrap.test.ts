@@ -23,7 +23,7 @@ describe('from five bare machines to a cluster', () => {
   });
 
   test('pods respond through a Service to requests from another node', async () => {
-    await kubectl('apply', '--filename', join(repository, 'lab', 'demo-workload.yaml'));
+    await kubectl('apply', '--filename', join(repository, 'lab/demo/workload.yaml'));
     await kubectl('rollout', 'status', 'deployment/echo', '--timeout=120s');
     const address = await kubectl('get', 'service', 'echo', '--output', 'jsonpath={.spec.clusterIP}');
     const answers = new Set<string>();

@@ -62,7 +62,7 @@ describe('a cluster that an older release built from a declaration without a ver
   test('keeps its versions and its pods when this release’s worker takes over', { retry: 0 }, async () => {
     await prepareKubectl();
     await lab.setPodRoutes();
-    await kubectl('apply', '--filename', join(repository, 'lab', 'demo-workload.yaml'));
+    await kubectl('apply', '--filename', join(repository, 'lab/demo/workload.yaml'));
     await kubectl('rollout', 'status', 'deployment/echo', '--timeout=120s');
     const [pods, containers, images] = [
       await podSummaries('app=echo'),

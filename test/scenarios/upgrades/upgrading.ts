@@ -69,7 +69,7 @@ export async function buildClusterWithWorkload(declaration: () => string, images
   const { outcome, failed, blockers } = report.outcome === 'converged' ? report : await reconcile();
   expect({ outcome, failed, blockers }).toEqual({ outcome: 'converged', failed: [], blockers: [] });
   await prepareKubectl();
-  await kubectl('apply', '--filename', join(repository, 'lab', 'demo-workload.yaml'));
+  await kubectl('apply', '--filename', join(repository, 'lab/demo/workload.yaml'));
   await kubectl('rollout', 'status', 'deployment/echo', '--timeout=120s');
   await kubectl('rollout', 'status', 'deployment/asker', '--timeout=120s');
 }
