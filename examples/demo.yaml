@@ -1,5 +1,5 @@
 # The cluster of `npm run demo`: three control planes and two workers. Each node is a set of Linux namespaces on this machine.
-# The addresses belong to the lab named "default" (bridge 10.88.0.0/24, nodes from .11 upwards). The demo rewrites
+# The addresses belong to a lab (bridge 10.88.0.0/24, nodes from .11 upwards). The demo rewrites
 # them if its lab uses other addresses.
 name: demo
 kubernetes_version: 1.37.3

@@ -1,5 +1,6 @@
+import process from 'node:process';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { reasonNotRecorded } from '../../cluster/maintenance/machine-queue.ts';
+import { machineList, reasonNotRecorded } from '../../cluster/maintenance/machine-queue.ts';
 import type { ClusterView } from '../../cluster/view.ts';
 import { askView } from '../session/ask-worker.ts';
 import { cancelledByText, stateOfCampaign } from '../session/campaign.ts';
@@ -153,17 +154,25 @@ export async function waitForQueuedMachines({
     } else if (seenInQueue.has(name)) printStage(name, await outcomeText(name));
     return true;
   };
-  for (;;) {
-    const queued = new Map((await listQueue()).map((machine) => [machine.name, machine]));
-    for (const name of remaining) {
-      const machine = queued.get(name);
-      if (machine) {
-        seenInQueue.add(name);
-        printStage(name, machine.stage, machine.because);
-        if (machine.state === 'over') remaining.delete(name);
-      } else if (await isFinished(name)) remaining.delete(name);
+  // Runs before the listener that ends the program, and is gone by then.
+  const sayDetached = () =>
+    stderr.write(`Detached. The request stays in the queue for ${machineList([...remaining])}.\n`);
+  process.prependOnceListener('SIGINT', sayDetached);
+  try {
+    for (;;) {
+      const queued = new Map((await listQueue()).map((machine) => [machine.name, machine]));
+      for (const name of remaining) {
+        const machine = queued.get(name);
+        if (machine) {
+          seenInQueue.add(name);
+          printStage(name, machine.stage, machine.because);
+          if (machine.state === 'over') remaining.delete(name);
+        } else if (await isFinished(name)) remaining.delete(name);
+      }
+      if (remaining.size === 0) return cancelled;
+      await sleep(pollMilliseconds);
     }
-    if (remaining.size === 0) return cancelled;
-    await sleep(pollMilliseconds);
+  } finally {
+    process.off('SIGINT', sayDetached);
   }
 }

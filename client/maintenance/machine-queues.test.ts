@@ -128,3 +128,15 @@ test('reboot list gives the reason that a worker observes, and still lists the r
   vi.mocked(askView).mockRejectedValueOnce(new Error('no worker'));
   expect(await listed()).toEqual([{ ...observed, because: reasonNotRecorded }]);
 });
+
+test('Ctrl-C says once that the reboot goes on, and only while the command waits', async () => {
+  const before = process.listeners('SIGINT');
+  const added = () => process.listeners('SIGINT').filter((listener) => !before.includes(listener));
+  vi.mocked(stateOfCampaign).mockImplementation(async () => {
+    for (const listener of added()) listener('SIGINT');
+    return 'over';
+  });
+  await run('reboot worker-1 --wait');
+  expect(printed.error.match(/^Detached/gm)).toHaveLength(1);
+  expect(added()).toEqual([]);
+});
