@@ -145,7 +145,7 @@ export const concurrencyGuardMutants: Mutant[] = [
     [
       'E-04',
       'an activity attempt must not act in the last seconds before its timeout',
-      { file: fence, find: 'info.startToCloseTimeoutMs - marginMilliseconds)', put: 'info.startToCloseTimeoutMs)' },
+      { file: fence, find: '>= info.startToCloseTimeoutMs - marginMilliseconds', put: '>= info.startToCloseTimeoutMs' },
     ],
   ]),
   ...caughtByTest({ ...fenceTest, name: 'may not act after it was cancelled (E-04)' }, [
