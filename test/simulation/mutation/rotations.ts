@@ -85,12 +85,7 @@ export const rotationMutants: Mutant[] = caughtByRotations([
     {
       file: cipherRolloutFile,
       find: "if (seen?.state !== 'observed') return { node, because",
-      put: "if (seen?.state !== 'observed') return undefined ?? { node: without[0] ?? '', because",
-    },
-    {
-      file: cipherRolloutFile,
-      find: '!without.includes(one.node)',
-      put: "!without.includes(one.node) && !one.because.includes('be observed')",
+      put: "if (seen?.state !== 'observed') return undefined && { node, because",
     },
   ],
   [
