@@ -7,7 +7,7 @@ import { CreateBucketCommand, S3Client } from '@aws-sdk/client-s3';
 import { run } from '../../../lab/command.ts';
 import { Progress } from '../../../lab/progress.ts';
 import { ensureProgramsInstalled, findProgram } from '../../../lab/requirements.ts';
-import { cacheDirectory } from '../../../lab/state.ts';
+import { cacheDirectory, freshPartialPath } from '../../../lab/state.ts';
 
 /** conda-forge's build of SeaweedFS for amd64. Debian has no S3 server of this size. */
 const seaweedFs = {
@@ -26,7 +26,7 @@ async function ensureWeed(): Promise<string> {
   const archive = Buffer.from(await response.arrayBuffer());
   if (createHash('sha256').update(archive).digest('hex') !== seaweedFs.sha256)
     throw new Error(`${url} has the wrong checksum`);
-  const directory = `${program}.partial`;
+  const directory = freshPartialPath(program);
   mkdirSync(directory, { recursive: true });
   writeFileSync(join(directory, 'package.zip'), archive);
   await run('sh', ['-ec', "unzip -p package.zip 'pkg-*' | tar -x --zstd bin/weed"], { cwd: directory });
